@@ -2,6 +2,7 @@ package dev.assent.sdk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.zaxxer.hikari.HikariConfig;
 import dev.assent.api.BranchId;
@@ -39,14 +40,15 @@ import org.slf4j.LoggerFactory;
  * final data must be equal, unless the SDK refuses for a {@link Documented} reason. After an abort, no change and no
  * session state may remain.
  *
- * <p>{@code -Dassent.differential.count} sets the number of programs per database in the long run, and
- * {@code -Dassent.differential.seed} the first seed.
+ * <p>{@code -Dassent.differential.count} sets the number of programs per database in the long run,
+ * {@code -Dassent.differential.seed} the first seed, and {@code -Dassent.differential.database} a pattern for their names.
  */
 @SuppressWarnings("NullAway.Init") // compare() sets the fields for each database.
 class DifferentialTest {
     private static final Logger LOG = LoggerFactory.getLogger(DifferentialTest.class);
     private static final String DATABASES = "dev.assent.sdk.internal.jdbc.TestDatabase#withPlainConnections";
     private static final int SHORT_RUN = 20;
+    private static final int POOL_SIZE = 3;
     private static final TransactionOptions OPTIONS = TransactionOptions.timeout(Duration.ofMinutes(2));
 
     @TempDir
@@ -77,6 +79,7 @@ class DifferentialTest {
     @ParameterizedTest
     @MethodSource(DATABASES)
     void manyProgramsBehaveAsOnThePlainPool(TestDatabase database) throws Exception {
+        assumeTrue(database.toString().matches(System.getProperty("assent.differential.database", ".*")));
         compare(
                 database,
                 Long.getLong("assent.differential.seed", SHORT_RUN),
@@ -86,7 +89,7 @@ class DifferentialTest {
     private void compare(TestDatabase database, long firstSeed, int count) throws Exception {
         HikariConfig config = JdbcFixture.config(database, directory);
         config.setConnectionTimeout(60_000);
-        config.setMaximumPoolSize(3);
+        config.setMaximumPoolSize(POOL_SIZE);
         // The pool resets only a schema that it is configured with.
         if (database == TestDatabase.H2 || database == TestDatabase.POSTGRESQL) {
             config.setSchema(database.defaultSchema());
@@ -134,7 +137,7 @@ class DifferentialTest {
         return data();
     }
 
-    /** Returns all rows, and the state of the session that the pool hands out next. */
+    /** Returns all rows, and the state of the pool's sessions. */
     private String data() throws SQLException {
         StringBuilder data = new StringBuilder();
         try (Connection connection = bench.pool.getConnection()) {
@@ -145,12 +148,16 @@ class DifferentialTest {
             }
             data.append(List.of(
                     bench.database.schema(connection), connection.getTransactionIsolation(), connection.isReadOnly()));
-            if (bench.database == TestDatabase.POSTGRESQL) {
-                data.append(JdbcProgram.rows(
-                        connection, "SELECT setting('app.a'), setting('app.b'), setting('lock_timeout')"));
-            }
         }
-        return data.toString();
+        return bench.database == TestDatabase.POSTGRESQL ? data + settingsOfSessions(POOL_SIZE) : data.toString();
+    }
+
+    /** Holds the connections together, so that each one has another session. */
+    private String settingsOfSessions(int count) throws SQLException {
+        try (Connection connection = bench.pool.getConnection()) {
+            return JdbcProgram.rows(connection, "SELECT setting('app.a'), setting('app.b'), setting('lock_timeout')")
+                    + (count > 1 ? settingsOfSessions(count - 1) : "");
+        }
     }
 
     /** Stops a program, and aborts its transaction. */

@@ -203,6 +203,22 @@ public class TransactionIdentityTest {
     }
 
     @Test
+    void h2FunctionThatCommitsTheFirstChangeIsReported() throws Exception {
+        TestService shop = service(H2);
+
+        Throwable thrown = failureOf(shop, tx -> {
+            try (Connection connection = shop.db().getConnection()) {
+                Throwable unused = catchThrowable(
+                        () -> run(connection, "CALL run_sql('INSERT INTO item VALUES (''first''); COMMIT')"));
+                unused = catchThrowable(() -> TestService.insert(connection, "second"));
+            }
+        });
+
+        assertThat(thrown).isInstanceOf(HeuristicOutcomeException.class);
+        shop.awaitCommittedRows(1);
+    }
+
+    @Test
     void textThatOnlyResemblesCommitIsHarmless() throws Exception {
         TestService shop = service(POSTGRESQL);
 

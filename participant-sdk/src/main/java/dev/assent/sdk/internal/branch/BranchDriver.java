@@ -162,7 +162,7 @@ public final class BranchDriver {
         } else if (command instanceof Command.Prepare prepare) {
             branches.voteTracker(prepare.branch()).ifPresent(VoteTracker::onVoteRequested);
         }
-        driver.submit(new BranchInput.CommandReceived(command));
+        driver.submitWithEnoughStack(new BranchInput.CommandReceived(command));
     }
 
     private static boolean reportsAbort(Command command) {
@@ -212,7 +212,7 @@ public final class BranchDriver {
                 // Checked after the add: either this thread sees the flag, or abandon() sees the branch.
                 throw new IllegalStateException("The SDK is restarting.");
             }
-            driver.submit(new BranchInput.Opened(xid, id, Math.max(1, remaining.toNanos())));
+            driver.submitWithEnoughStack(new BranchInput.Opened(xid, id, Math.max(1, remaining.toNanos())));
             if (isStopping) {
                 markRollbackOnly(id, STOPPING);
             }

@@ -219,7 +219,7 @@ final class BranchWorkers {
             }
             onEnd.accept(finished.branch());
         }
-        driver.submit(answer);
+        driver.submitWithEnoughStack(answer);
 
         if (finished != null) {
             // Another thread may still be processing the result, and may send a vote that needs the registered branch.

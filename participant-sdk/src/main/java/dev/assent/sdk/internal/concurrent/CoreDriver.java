@@ -108,6 +108,15 @@ public final class CoreDriver<I, E> {
      * @throws IllegalStateException if the core has failed and has not been replaced
      */
     public void submit(I input) {
+        StackReserve.requireForCore();
+        submitWithEnoughStack(input);
+    }
+
+    /**
+     * Submits an input without the check of the stack, which takes about a microsecond. The caller has just checked it,
+     * or is an SDK thread with no application code below it.
+     */
+    public void submitWithEnoughStack(I input) {
         Throwable stopped = failure;
         if (stopped != null && !isStopped) {
             throw new IllegalStateException(name + " has stopped because of a broken invariant", stopped);
@@ -121,6 +130,7 @@ public final class CoreDriver<I, E> {
      * @param work must not block
      */
     public void runAfterPendingInputs(Runnable work) {
+        StackReserve.requireForCore();
         add(() -> {
             try {
                 work.run();
@@ -131,7 +141,6 @@ public final class CoreDriver<I, E> {
     }
 
     private void add(Runnable task) {
-        StackReserve.requireForCore();
         tasks.add(task);
         if (waiting.getAndIncrement() == 0 && !(VirtualThreads.isCurrent() && handOffToTimer())) {
             drain();

@@ -280,7 +280,7 @@ public final class InitiatorDriver {
     /** Handles the answer to a request. */
     public void onAnswer(long number, Answer answer) {
         (number < CompletionWatcher.FIRST_NUMBER ? driver : watcher)
-                .submit(new InitiatorInput.Answered(number, answer));
+                .submitWithEnoughStack(new InitiatorInput.Answered(number, answer));
     }
 
     /** Handles the event that a shard leader has become ready or reachable again. */

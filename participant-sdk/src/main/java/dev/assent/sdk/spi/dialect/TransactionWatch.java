@@ -16,7 +16,7 @@ public interface TransactionWatch {
     /** Runs before each statement of the application. */
     default void beforeStatement() throws SQLException {}
 
-    /** Runs after each successful statement of the application. Must not send anything to the database. */
+    /** Runs after each successful statement of the application, whose result set may still be open. */
     default void afterStatement() throws SQLException {}
 
     /**

@@ -51,8 +51,8 @@ final class OverloadCommand extends Command {
     @Option(
             names = "--seconds",
             paramLabel = "SECONDS",
-            description = "Seconds to measure each step. Default: ${DEFAULT-VALUE}.")
-    private int seconds = 10;
+            description = "Seconds to measure each step, once forward and once backward. Default: ${DEFAULT-VALUE}.")
+    private int seconds = 5;
 
     @Override
     protected ExitCode run() throws IOException, SQLException {

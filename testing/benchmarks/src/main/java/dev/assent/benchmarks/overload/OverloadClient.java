@@ -56,9 +56,9 @@ public final class OverloadClient {
         client.transfer();
         System.out.println("STARTED");
         OverloadStep unused = client.measure(plan.callers().get(0), plan.warmUpSeconds());
-        for (int i = 0; i < plan.callers().size(); i++) {
+        for (int i = 0; i < plan.passes().size(); i++) {
             System.out.println("STEP-" + i + " "
-                    + client.measure(plan.callers().get(i), plan.seconds()).line());
+                    + client.measure(plan.passes().get(i), plan.seconds()).line());
         }
     }
 

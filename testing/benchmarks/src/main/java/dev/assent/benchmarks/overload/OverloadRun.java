@@ -12,6 +12,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Runs an overload benchmark on this machine. Starts separate processes for PostgreSQL with durable settings, for three
@@ -57,13 +58,15 @@ public record OverloadRun(OverloadPlan plan, Path directory, Progress progress) 
             client.awaitLine("STARTED", OUTPUT_TIMEOUT);
             new Countdown(progress, client).run("Warming up", Duration.ofSeconds(plan.warmUpSeconds()));
             List<OverloadStep> steps = new ArrayList<>();
-            for (int callers : plan.callers()) {
+            for (int callers : plan.passes()) {
                 progress.step("Measuring " + callers + " callers");
                 String prefix = "STEP-" + steps.size() + " ";
                 String line = client.awaitLine(prefix, OUTPUT_TIMEOUT.plusSeconds(plan.seconds()));
                 steps.add(OverloadStep.parse(line));
             }
-            return steps;
+            return IntStream.range(0, plan.callers().size())
+                    .mapToObj(i -> steps.get(i).plus(steps.get(steps.size() - 1 - i)))
+                    .toList();
         }
     }
 }

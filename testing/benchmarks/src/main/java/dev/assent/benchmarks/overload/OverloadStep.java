@@ -36,6 +36,18 @@ public record OverloadStep(
         return all.getMax() > 0 ? all.getMin() / all.getMax() : 0;
     }
 
+    /** Combines two measurements of this step, and keeps the higher percentiles. */
+    OverloadStep plus(OverloadStep other) {
+        return new OverloadStep(
+                callers,
+                millis + other.millis,
+                committed + other.committed,
+                refused + other.refused,
+                failed + other.failed,
+                Math.max(commitP99Millis, other.commitP99Millis),
+                Math.max(refusalP99Millis, other.refusalP99Millis));
+    }
+
     String line() {
         return callers + " " + millis + " " + committed + " " + refused + " " + failed + " " + commitP99Millis + " "
                 + refusalP99Millis;

@@ -6,6 +6,8 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Instant;
+import java.time.OffsetDateTime;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,13 +17,24 @@ import org.jspecify.annotations.Nullable;
  * <p>H2 reveals the ID only while the transaction has changes, so this class reads the ID after the first change. It
  * rolls back to a savepoint only while the transaction has no changes, and so no row locks: after such a rollback,
  * sessions that wait for the transaction's locks spin and ignore their lock timeout.
+ *
+ * <p>Until it has an ID, this class compares {@code CURRENT_TIMESTAMP} before and after each statement. In the default
+ * mode and a few others, that value is constant within a transaction.
  */
 final class H2TransactionWatch implements TransactionWatch {
     private static final int NO_SUCH_SAVEPOINT = 90063;
 
+    private static final String HAS_TRANSACTION_TIME = "SELECT 1 FROM INFORMATION_SCHEMA.SETTINGS"
+            + " WHERE SETTING_NAME = 'MODE' AND SETTING_VALUE IN ('REGULAR', 'STRICT', 'LEGACY', 'PostgreSQL')";
+
     private final Connection connection;
     private boolean hasBegun;
     private @Nullable String id;
+    private Instant timeBefore = Instant.EPOCH;
+    private boolean mayHaveTransactionTime = true;
+
+    /** The transaction's ID, if it has changes, and its time. */
+    private record Reading(@Nullable String id, Instant time) {}
 
     H2TransactionWatch(Connection connection) {
         this.connection = connection;
@@ -30,8 +43,8 @@ final class H2TransactionWatch implements TransactionWatch {
     @Override
     public void beforeStatement() throws SQLException {
         checkAutoCommit();
-        if (!hasBegun) {
-            execute("SAVEPOINT assent_begin");
+        if (id == null) {
+            timeBefore = read(hasBegun ? "" : "; SAVEPOINT assent_begin").time();
             hasBegun = true;
         }
     }
@@ -39,8 +52,22 @@ final class H2TransactionWatch implements TransactionWatch {
     @Override
     public void afterStatement() throws SQLException {
         if (id == null) {
-            id = currentId();
+            Reading after = read("");
+            id = after.id();
+            if (!after.time().equals(timeBefore) && hasTransactionTime()) {
+                throw new TransactionEndedException(true);
+            }
         }
+    }
+
+    private boolean hasTransactionTime() throws SQLException {
+        if (mayHaveTransactionTime) {
+            try (Statement statement = connection.createStatement();
+                    ResultSet row = statement.executeQuery(HAS_TRANSACTION_TIME)) {
+                mayHaveTransactionTime = row.next();
+            }
+        }
+        return mayHaveTransactionTime;
     }
 
     @Override
@@ -49,7 +76,7 @@ final class H2TransactionWatch implements TransactionWatch {
         if (!hasBegun) {
             return;
         }
-        String current = currentId();
+        String current = read("").id();
         if (current == null) {
             requireFirstSavepoint();
         } else if (id != null && !id.equals(current)) {
@@ -72,10 +99,12 @@ final class H2TransactionWatch implements TransactionWatch {
         }
     }
 
-    private @Nullable String currentId() throws SQLException {
+    private Reading read(String moreSql) throws SQLException {
         try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("SELECT TRANSACTION_ID()")) {
-            return row.next() ? row.getString(1) : null;
+                ResultSet row = statement.executeQuery("SELECT TRANSACTION_ID(), CURRENT_TIMESTAMP(9)" + moreSql)) {
+            row.next();
+            return new Reading(
+                    row.getString(1), row.getObject(2, OffsetDateTime.class).toInstant());
         }
     }
 

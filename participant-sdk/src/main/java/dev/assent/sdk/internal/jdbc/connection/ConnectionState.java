@@ -78,6 +78,8 @@ final class ConnectionState {
     private boolean readOnly;
     /** Whether the work unit has read data in the branch's read-only transaction. */
     private boolean hasReadInReadOnlyMode;
+    /** Whether the work unit may have changed a setting, which a rollback must undo even if no data changed. */
+    private boolean hasChangedSettings;
 
     private volatile boolean isClosed;
     private @Nullable Integer isolation;
@@ -225,6 +227,7 @@ final class ConnectionState {
         List<Long> chain = enterUnits();
         boolean changesSettings =
                 branch.scoped().isPresent() && branch.scoped().get().record(unit, parts);
+        hasChangedSettings |= changesSettings && !autoCommit;
         boolean mayWrite = mustNotWrite && effect != StatementEffect.READS;
         boolean isGuarded = mayWrite && branch.units().forbidWrites();
         if (mayWrite && !isGuarded) {
@@ -350,6 +353,10 @@ final class ConnectionState {
     }
 
     void commit() throws SQLException {
+        if (branch.scoped().isPresent() && branch.scoped().get().hasDeferredChecks(unit)) {
+            // The checks run later, and another connection may have selected its own schema since the last statement.
+            applySettings();
+        }
         branch.units().commit(endUnit());
     }
 
@@ -357,9 +364,10 @@ final class ConnectionState {
         if (!autoCommit) {
             onRollback.run();
         }
+        boolean hadSettings = hasChangedSettings;
         long ended = endUnit();
         if (branch.units().isMarked(ended)) {
-            undo(ended, "the application rolled back a work unit");
+            undo(ended, hadSettings, "the application rolled back a work unit");
         } else {
             branch.units().commit(ended);
         }
@@ -370,10 +378,11 @@ final class ConnectionState {
         unit = NOT_BEGUN;
         onRollback = listener.onRollbackPoint();
         hasReadInReadOnlyMode = false;
+        hasChangedSettings = false;
         return ended;
     }
 
-    private void undo(long ended, String reason) throws SQLException {
+    private void undo(long ended, boolean hadSettings, String reason) throws SQLException {
         boolean hasChanged = branch.units().hasChanged(ended);
         boolean isUndone;
         try {
@@ -382,7 +391,7 @@ final class ConnectionState {
             listener.markRollbackOnly(reason + ", and undoing it failed: " + e.getMessage());
             throw e;
         }
-        if (!hasChanged) {
+        if (!hasChanged && (isUndone || !hadSettings)) {
             // The unit only read, and perhaps locked rows, so no work is lost.
             return;
         }
@@ -414,12 +423,14 @@ final class ConnectionState {
             return;
         }
         isClosed = true;
+        boolean hadSettings = hasChangedSettings;
         long ended = endUnit();
         try {
             closeStatements();
         } finally {
-            if (branch.units().hasChanged(ended)) {
-                undo(ended, "a connection was closed without commit()");
+            if (branch.units().hasChanged(ended)
+                    || (hadSettings && branch.units().isMarked(ended))) {
+                undo(ended, hadSettings, "a connection was closed without commit()");
             } else {
                 branch.units().commit(ended);
             }
@@ -524,7 +535,7 @@ final class ConnectionState {
     void applySettings() throws SQLException {
         if (branch.settings().differs(overrides)) {
             // Ending a local schema later would overwrite this handle's schema.
-            isolate();
+            isolateBeforeSettingsChange();
             branch.settings().apply(overrides);
         }
     }
@@ -544,8 +555,15 @@ final class ConnectionState {
         if (value == null) {
             throw new SQLException("The value of " + setting + " must not be null.");
         }
-        isolate();
+        isolateBeforeSettingsChange();
         overrides.put(setting, branch.settings().change(setting, value));
+    }
+
+    private void isolateBeforeSettingsChange() throws SQLException {
+        isolate();
+        if (branch.scoped().isPresent()) {
+            branch.scoped().get().requireNoOverdueChecks();
+        }
     }
 
     /**

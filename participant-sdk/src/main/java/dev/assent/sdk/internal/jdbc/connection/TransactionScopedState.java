@@ -87,9 +87,13 @@ final class TransactionScopedState {
         // The server runs all deferred checks together, and those of an open unit are not due yet.
         boolean isCheckDue = inEffect(entry -> entry.is(Scope.DEFERRED_CHECKS) && units.isOpen(entry.unit))
                 .isEmpty();
-        end(others.stream()
+        List<Entry> ending = others.stream()
                 .filter(entry -> entry.isSetting() ? !units.isOpen(entry.unit) : isCheckDue)
-                .toList());
+                .toList();
+        if (!isCheckDue && !ending.isEmpty()) {
+            requireNoOverdueChecks();
+        }
+        end(ending);
         List<Entry> open = others.stream()
                 .filter(entry -> entry.isSetting() && units.isOpen(entry.unit))
                 .toList();
@@ -101,6 +105,19 @@ final class TransactionScopedState {
         }
     }
 
+    /** Throws if an ended unit has deferred checks left, because they would run under the settings that change next. */
+    void requireNoOverdueChecks() throws SQLException {
+        for (Entry entry : inEffect(entry -> entry.is(Scope.DEFERRED_CHECKS) && !units.isOpen(entry.unit))) {
+            throw refusal(entry, "Commit one work unit with deferred constraints before you begin the next.");
+        }
+    }
+
+    boolean hasDeferredChecks(long unit) {
+        return !entries.isEmpty()
+                && !inEffect(entry -> entry.is(Scope.DEFERRED_CHECKS) && entry.unit == unit)
+                        .isEmpty();
+    }
+
     private static SQLException refusal(Entry entry, String remedy) {
         return new SQLFeatureNotSupportedException("Cannot run this statement inside the global transaction: another"
                 + " work unit changed " + entry.change.name() + " for its own transaction, and the change would apply"
@@ -110,7 +127,7 @@ final class TransactionScopedState {
     /**
      * Records the changes that statements are about to make. Call this after the unit's savepoints are set.
      *
-     * @return whether they may change a local setting
+     * @return whether they may change a setting
      */
     boolean record(long unit, Collection<Execution> executions) throws SQLException {
         Set<Change> changes = new LinkedHashSet<>();
@@ -133,8 +150,7 @@ final class TransactionScopedState {
             settings.get(i).before = values.get(i);
         }
         entries.addAll(added);
-        return changes.stream()
-                .anyMatch(change -> change.scope() != Scope.SESSION && change.scope() != Scope.DEFERRED_CHECKS);
+        return changes.stream().anyMatch(change -> change.scope() != Scope.DEFERRED_CHECKS);
     }
 
     /** Returns to the session's user, whose privileges the SDK's own statements need. */
@@ -146,7 +162,8 @@ final class TransactionScopedState {
 
     /** Records a rollback to a savepoint, which undoes later changes and also undoes the ending of earlier ones. */
     void onRolledBackTo(long mark) {
-        entries.removeIf(entry -> entry.madeAt >= mark);
+        // PostgreSQL keeps a SET CONSTRAINTS that ran under a later savepoint, if that savepoint was released.
+        entries.removeIf(entry -> entry.madeAt >= mark && (mark == 0 || !entry.is(Scope.DEFERRED_CHECKS)));
         entries.stream().filter(entry -> entry.endedAt >= mark).forEach(entry -> entry.endedAt = IN_EFFECT);
     }
 

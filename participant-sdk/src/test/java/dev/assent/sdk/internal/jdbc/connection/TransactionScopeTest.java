@@ -62,6 +62,11 @@ class TransactionScopeTest {
             CREATE TRIGGER on_visit BEFORE INSERT ON visit FOR EACH ROW EXECUTE FUNCTION on_visit();
             CREATE FUNCTION spend() RETURNS int LANGUAGE sql AS 'UPDATE account SET amount = 0 RETURNING 1';
             CREATE TABLE card (account int REFERENCES account DEFERRABLE INITIALLY DEFERRED);
+            CREATE FUNCTION require_public() RETURNS trigger LANGUAGE plpgsql
+                AS $$BEGIN ASSERT current_schema() = 'public'; RETURN NULL; END$$;
+            CREATE CONSTRAINT TRIGGER in_public AFTER INSERT ON card DEFERRABLE INITIALLY DEFERRED
+                FOR EACH ROW EXECUTE FUNCTION require_public();
+            CREATE SCHEMA elsewhere;
             CREATE TABLE loan (account int REFERENCES account DEFERRABLE)\
             """);
     }
@@ -221,6 +226,47 @@ class TransactionScopeTest {
         assertThatExceptionOfType(SQLException.class)
                 .isThrownBy(() -> copy.copyIn("COPY account FROM STDIN", new StringReader("3\t0\n")))
                 .satisfies(thrown -> assertThat(thrown.getSQLState()).isEqualTo("25006"));
+    }
+
+    @Test
+    void deferredTriggerRunsInTheSchemaOfItsWorkUnit() throws SQLException {
+        run(connection, "INSERT INTO card VALUES (1)");
+        bench.handle(branch).setSchema("elsewhere");
+        connection.commit();
+        assertThat(queryString(connection, "SELECT count(*) FROM card")).isEqualTo("1");
+    }
+
+    @Test
+    void settingsCannotChangeWhileAnOpenUnitPostponesTheChecksOfAnEndedOne() throws SQLException {
+        run(connection, "INSERT INTO card VALUES (1)");
+        Connection other = bench.handle(branch);
+        other.setAutoCommit(true);
+        run(other, "INSERT INTO card VALUES (2)");
+        assertThatExceptionOfType(SQLFeatureNotSupportedException.class)
+                .isThrownBy(() -> connection.setSchema("elsewhere"));
+    }
+
+    // PostgreSQL does not undo a SET CONSTRAINTS from a subtransaction that was released.
+    @Test
+    void constraintModeEndsWithAWorkUnitThatWasRolledBack() throws SQLException {
+        JdbcFixture.set(connection, 1, 5);
+        connection.commit();
+        Savepoint savepoint = connection.setSavepoint();
+        run(connection, "SET CONSTRAINTS ALL IMMEDIATE");
+        connection.releaseSavepoint(savepoint);
+        connection.rollback();
+        run(connection, "INSERT INTO card VALUES (9)");
+        assertThat(queryString(connection, "SELECT count(*) FROM card")).isEqualTo("1");
+    }
+
+    @Test
+    void closingWithoutCommitUndoesASessionSetting() throws SQLException {
+        JdbcFixture.set(connection, 1, 5);
+        connection.commit();
+        connection.setReadOnly(true);
+        run(connection, "SELECT set_config('app.all', 'on', false)");
+        connection.close();
+        assertThat(queryString(bench.handle(branch), ALL)).isEmpty();
     }
 
     // Each open subtransaction that wrote holds a lock in the server's shared memory.

@@ -39,9 +39,15 @@ node:
   # Set these only if the node listens on different ports than its member entry lists, as in a container.
   # client-port: 7101
   # raft-port: 7201
+  # Serves /metrics for Prometheus and /ready for probes, without TLS or authentication.
+  # http-port: 7301
   # Holds the node's identity, log and snapshots. Must be on persistent storage and not shared with another node.
   # Relative to this file.
   data-directory: data/node-1
+
+log:
+  # text, or json for one object per line.
+  format: text
 
 # Enables mutual TLS on all connections. The files are in PEM format, relative to this file, and reloaded when they
 # change. docs/how-to/operations.md explains how to create them.
@@ -53,8 +59,6 @@ tls:
   # node-authorities: tls/nodes-ca.crt
   # The certificate authorities for applications, which may begin transactions and participate in them.
   # client-authorities: tls/clients-ca.crt
-  # Serves only gRPC health checks, to clients without a certificate, such as Kubernetes.
-  # health-port: 7301
 
 transactions:
   # The timeout of a transaction that does not set one, and the longest timeout that a transaction may set.

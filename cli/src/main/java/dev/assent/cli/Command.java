@@ -5,6 +5,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Base class of all commands. Adds the {@code --help} and {@code --json} options.
@@ -48,6 +49,11 @@ public abstract class Command implements Callable<Integer> {
     /** Prints the JSON object if {@code --json} was given, and the text otherwise. */
     protected final void print(Object jsonObject, String text) {
         terminal.out().println(json ? Json.text(jsonObject) : text);
+    }
+
+    /** Like {@link #print}, but prints the JSON on one line, so that a script can read it while the command still runs. */
+    protected final void printLine(ObjectNode jsonObject, String text) {
+        terminal.out().println(json ? jsonObject.toString() : text);
     }
 
     /** Returns a progress reporter, which prints nothing if {@code --json} was given. */

@@ -10,6 +10,7 @@ import dev.assent.coordinator.config.NodeConfig;
 import dev.assent.coordinator.config.TlsSettings;
 import dev.assent.coordinator.fault.FaultHook;
 import dev.assent.coordinator.fault.NodeFaults;
+import dev.assent.coordinator.monitor.NodeMonitor;
 import dev.assent.coordinator.observe.AuditLog;
 import dev.assent.coordinator.observe.ShardMetrics;
 import dev.assent.coordinator.observe.ShardObserver;
@@ -60,6 +61,7 @@ public final class CoordinatorNode implements AutoCloseable {
     private final ShardMetrics counters = new ShardMetrics();
     private final MemoryLimits memoryLimits = MemoryLimits.fromHeapSize();
     private final CoordinatorApi api = new CoordinatorApi(memoryLimits.calls());
+    private final NodeMonitor monitor;
     private final StreamGate streams = new StreamGate();
     private final AtomicBoolean isStopping = new AtomicBoolean();
     private final AtomicBoolean hasFailed = new AtomicBoolean();
@@ -76,9 +78,12 @@ public final class CoordinatorNode implements AutoCloseable {
         this.faults = config.cluster().development()
                 ? Optional.of(new NodeFaults(config.node().id(), givenHooks.faults(), givenHooks.crashAction()))
                 : Optional.empty();
+        this.monitor = new NodeMonitor(config);
         this.hooks = new NodeHooks(
                 faults.<FaultHook>map(active -> active).orElse(givenHooks.faults()),
-                ShardObserver.both(counters, ShardObserver.both(new AuditLog(), givenHooks.observer())),
+                ShardObserver.both(
+                        ShardObserver.both(counters, monitor.observer()),
+                        ShardObserver.both(new AuditLog(), givenHooks.observer())),
                 givenHooks.onFatal(),
                 givenHooks.crashAction());
     }
@@ -90,7 +95,7 @@ public final class CoordinatorNode implements AutoCloseable {
      */
     public void start() throws NodeStartException {
         NodeStartupChecks.addFault(givenHooks.faults(), faults);
-        NodeStartupChecks.requireFreePorts(config);
+        NodeStartupChecks.requireUsableHost(config);
         boolean isStarted = false;
         try {
             open();
@@ -126,14 +131,24 @@ public final class CoordinatorNode implements AutoCloseable {
                 List.of(api, streams, admin, admin.serviceFaults()),
                 memoryLimits.budget(),
                 ConnectionLimits.forThisProcess(),
-                certificates,
-                config.tls().flatMap(TlsSettings::healthPort));
+                certificates);
         server = listening;
         listening.start();
         listening.watchHealth(this::isHealthy);
+        monitor.start(() -> !isStopping.get() && isHealthy());
         if (identity.isPresent()) {
-            NodeStartupChecks.requireCurrentLogs(opened, identity.get(), config);
-            serve(opened);
+            Optional<Problem> unverified = NodeStartupChecks.verifyLogs(opened, identity.get(), config);
+            if (unverified.isEmpty()) {
+                serve(opened);
+            } else {
+                LOG.warn(
+                        "Waiting for a serving peer, not ready and not voting: node={}, cause={}",
+                        id(),
+                        unverified.get().oneLine());
+                Thread waiter = new Thread(() -> serveOnceVerified(opened, identity.get()), "assent-verify-" + id());
+                waiter.setDaemon(true);
+                waiter.start();
+            }
         } else {
             LOG.info(
                     "Waiting for cluster initialization: node={}, port={}",
@@ -151,6 +166,19 @@ public final class CoordinatorNode implements AutoCloseable {
         return present != null && !hasFailed.get() && present.hasCaughtUp();
     }
 
+    private void serveOnceVerified(NodeStorage opened, NodeIdentity identity) {
+        try {
+            while (!stopped.await(1, TimeUnit.SECONDS)) {
+                if (NodeStartupChecks.verifyLogs(opened, identity, config).isEmpty() && !isStopping.get()) {
+                    serve(opened);
+                    return;
+                }
+            }
+        } catch (NodeStartException | ReplicationException | IOException | InterruptedException | RuntimeException e) {
+            fatal("the node could not start: " + e.getMessage());
+        }
+    }
+
     private void serve(NodeStorage opened) throws ReplicationException {
         ClientServer listening = server;
         if (listening == null) {
@@ -158,6 +186,7 @@ public final class CoordinatorNode implements AutoCloseable {
         }
         RunningNode started = RunningNode.start(config, opened, endpoint(), hooks, memoryLimits, this::fatal);
         initialized = started;
+        started.reportTo(monitor);
         opened.markAsOriginal();
         api.open(started.shards());
         streams.open(started.sessions());
@@ -184,6 +213,12 @@ public final class CoordinatorNode implements AutoCloseable {
     public int clientPort() {
         ClientServer present = server;
         return present == null ? config.node().clientPort() : present.port();
+    }
+
+    /** Returns whether the node's data directory belongs to a cluster. The node may still wait for its peers. */
+    public boolean isInitialized() {
+        NodeStorage opened = storage;
+        return opened != null && opened.identity().isPresent();
     }
 
     /** Returns this node's ID. */
@@ -285,6 +320,7 @@ public final class CoordinatorNode implements AutoCloseable {
     }
 
     private void release() {
+        monitor.close();
         certificates.ifPresent(NodeCertificates::close);
         NodeStorage opened = storage;
         if (opened != null) {

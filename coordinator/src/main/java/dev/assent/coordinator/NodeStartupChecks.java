@@ -1,10 +1,10 @@
 package dev.assent.coordinator;
 
 import dev.assent.coordinator.admin.client.StaleLogCheck;
+import dev.assent.coordinator.config.HostCheck;
 import dev.assent.coordinator.config.Member;
 import dev.assent.coordinator.config.NodeConfig;
 import dev.assent.coordinator.config.NodeSettings;
-import dev.assent.coordinator.config.TlsSettings;
 import dev.assent.coordinator.fault.FaultHook;
 import dev.assent.coordinator.fault.NodeFaults;
 import dev.assent.coordinator.replication.storage.NodeIdentity;
@@ -16,7 +16,8 @@ import dev.assent.protocol.fault.ActiveFault;
 import dev.assent.protocol.fault.FaultInjector;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -29,28 +30,16 @@ final class NodeStartupChecks {
 
     private NodeStartupChecks() {}
 
-    /** Checks all ports up front. A partly started node would take part in elections without serving clients. */
-    static void requireFreePorts(NodeConfig config) throws NodeStartException {
-        NodeSettings node = config.node();
-        requireFreePort(node.listenHost(), node.clientPort(), "node.client-port");
-        requireFreePort(node.listenHost(), node.raftPort(), "node.raft-port");
-        Optional<Integer> health = config.tls().flatMap(TlsSettings::healthPort);
-        if (health.isPresent()) {
-            requireFreePort(node.listenHost(), health.get(), "tls.health-port");
-        }
-    }
-
-    private static void requireFreePort(String host, int port, String setting) throws NodeStartException {
-        try (ServerSocket probe = new ServerSocket()) {
-            probe.setReuseAddress(true);
-            probe.bind(new InetSocketAddress(host, port));
-        } catch (IOException e) {
-            throw new NodeStartException(
-                    new Problem(
-                            "Cannot listen on " + host + ":" + port + " (" + setting + "): " + e.getMessage() + ".",
-                            "Another process uses the port, or the address does not belong to this machine.",
-                            "Stop that process, or change " + setting + " or node.listen-host."),
-                    e);
+    /** Checks all ports and the directory up front. A partly started node would vote without serving clients. */
+    static void requireUsableHost(NodeConfig config) throws NodeStartException {
+        List<String> problems = new ArrayList<>();
+        HostCheck.of(config.node()).forEach((setting, problem) -> problems.add(setting + ": " + problem + "."));
+        if (!problems.isEmpty()) {
+            throw new NodeStartException(new Problem(
+                    "Node '" + config.node().id() + "' cannot start.",
+                    String.join("\n", problems),
+                    "Free the ports, fix the directory, or change these settings. node.listen-host must be an"
+                            + " address of this machine."));
         }
     }
 
@@ -95,10 +84,13 @@ final class NodeStartupChecks {
      * Fetches this node's commit indexes from its peers and records them, so that the storage refuses to open shorter
      * logs.
      *
-     * <p>A copied data directory is refused unless a serving peer can verify it. If all members were old copies, none
+     * <p>A copied data directory is usable only once a serving peer has verified it. If all members were old copies, none
      * would know of later entries. Branches would then be rolled back although their transaction committed elsewhere.
+     *
+     * @return the reason to wait and call again, or empty if the logs may be opened
+     * @throws NodeStartException if the directory is a copy and the node has no peer to wait for
      */
-    static void requireCurrentLogs(NodeStorage storage, NodeIdentity identity, NodeConfig config)
+    static Optional<Problem> verifyLogs(NodeStorage storage, NodeIdentity identity, NodeConfig config)
             throws NodeStartException, ReplicationException, IOException {
         Map<NodeId, String> others = new TreeMap<>();
         for (Member member : config.cluster().members()) {
@@ -112,18 +104,23 @@ final class NodeStartupChecks {
         others.remove(identity.node());
         StaleLogCheck.PeerWatermarks known = StaleLogCheck.fetch(config, identity.cluster(), others.values());
         storage.setPeerWatermarks(known.logs());
-        if (storage.isCopy() && !known.isServing()) {
-            throw new NodeStartException(new Problem(
-                    "The data directory " + config.node().dataDirectory()
-                            + " is a copy, and no serving member was reachable to verify that it is current.",
-                    "A cluster that is restored from old copies has lost decisions. It would roll back"
-                            + " branches of transactions that committed in other databases.",
-                    "If other members still have their original directories, start enough of them to elect a"
-                            + " leader, then start this node. Otherwise, if you are sure that this is the latest"
-                            + " state because the node or cluster was stopped and moved, delete the file 'place'"
-                            + " in the directory and start the node. Do not start from backups: create a new"
-                            + " cluster instead (see 'Backups' in docs/how-to/operations.md)."));
+        if (known.isServing() || !storage.isCopy()) {
+            return Optional.empty();
         }
+        Problem unverified = new Problem(
+                "The data directory " + config.node().dataDirectory()
+                        + " is a copy, and no serving member was reachable to verify that it is current.",
+                "A cluster that is restored from old copies has lost decisions. It would roll back"
+                        + " branches of transactions that committed in other databases.",
+                "If other members still have their original directories, start enough of them to elect a"
+                        + " leader. Otherwise, if you are sure that this is the latest"
+                        + " state because the node or cluster was stopped and moved, delete the file 'place'"
+                        + " in the directory. Do not start from backups: create a new"
+                        + " cluster instead (see 'Backups' in docs/how-to/operations.md).");
+        if (others.isEmpty()) {
+            throw new NodeStartException(unverified);
+        }
+        return Optional.of(unverified);
     }
 
     private static void requireSame(String setting, String initialized, String configured) throws NodeStartException {

@@ -5,9 +5,11 @@ import dev.assent.coordinator.admin.ShardStatus;
 import dev.assent.coordinator.api.LocalShards;
 import dev.assent.coordinator.config.Member;
 import dev.assent.coordinator.config.NodeConfig;
+import dev.assent.coordinator.monitor.NodeMonitor;
 import dev.assent.coordinator.replication.NodeMembership;
 import dev.assent.coordinator.replication.RaftEndpoint;
 import dev.assent.coordinator.replication.RaftNode;
+import dev.assent.coordinator.replication.ReplicaHealth;
 import dev.assent.coordinator.replication.ReplicaStatus;
 import dev.assent.coordinator.replication.storage.NodeIdentity;
 import dev.assent.coordinator.replication.storage.NodeStorage;
@@ -126,6 +128,10 @@ final class RunningNode {
                 raft.identity().cluster(), loops, shard -> raft.leader(shard).map(NodeId::value));
     }
 
+    void reportTo(NodeMonitor monitor) {
+        monitor.watch(raft, loops);
+    }
+
     ParticipantSessions sessions() {
         return sessions;
     }
@@ -181,6 +187,7 @@ final class RunningNode {
 
     private ShardStatus status(ShardLoop loop) {
         ReplicaStatus seen = raft.status(loop.shard());
+        ReplicaHealth health = raft.health(loop.shard());
         List<ShardMember> members = new ArrayList<>();
         raft.membership()
                 .members(loop.shard())
@@ -191,7 +198,8 @@ final class RunningNode {
                 new ShardStatus.Leadership(seen.leader(), seen.term(), loop.readyTerm() > 0),
                 new ShardStatus.Progress(seen.commitIndex(), seen.appliedIndex()),
                 new ShardStatus.Disk(seen.logBytes(), seen.snapshotBytes(), seen.forcedWrites()),
-                members);
+                members,
+                new ShardStatus.Health(health.stalledWrite(), health.stalledMembers()));
     }
 
     /**

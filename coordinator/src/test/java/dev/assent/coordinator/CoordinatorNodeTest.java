@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.assent.coordinator.admin.client.AdminChannels;
+import dev.assent.coordinator.admin.client.ClusterSurvey;
 import dev.assent.coordinator.config.ClusterSettings;
 import dev.assent.coordinator.config.NodeConfig;
 import dev.assent.coordinator.config.RaftSettings;
@@ -21,6 +23,7 @@ import dev.assent.proto.v1.Outcome;
 import dev.assent.proto.v1.Result;
 import dev.assent.proto.v1.RollbackRequest;
 import dev.assent.proto.v1.TransactionView;
+import dev.assent.protocol.coordinator.NodeId;
 import dev.assent.protocol.fault.FaultPoint;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
@@ -36,8 +39,12 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -376,6 +383,7 @@ class CoordinatorNodeTest {
             CompletableFuture<String> fatal = new CompletableFuture<>();
             NodeConfig config = cluster.configs.get(0);
             cluster.start(config, NodeHooks.of(fatal::complete));
+            Path file = Files.writeString(config.node().dataDirectory(), "not a directory");
             try (ServerSocket taken = new ServerSocket(config.node().raftPort(), 1, InetAddress.getLoopbackAddress())) {
                 assertThat(taken.isBound()).isTrue();
                 assertThatThrownBy(cluster::initialize)
@@ -392,16 +400,21 @@ class CoordinatorNodeTest {
     }
 
     @Test
-    void startupErrorNamesPortInUse() throws Exception {
+    void startupErrorNamesPortInUseAndInvalidDirectoryTogether() throws Exception {
         try (InProcessNodes cluster = new InProcessNodes(1, directory)) {
             NodeConfig config = cluster.configs.get(0);
+            Path file = Files.writeString(config.node().dataDirectory(), "not a directory");
             try (ServerSocket taken = new ServerSocket(config.node().raftPort(), 1, InetAddress.getLoopbackAddress())) {
                 assertThat(taken.isBound()).isTrue();
                 assertThatThrownBy(cluster::startAll)
                         .isInstanceOf(NodeStartException.class)
-                        .hasMessageContaining("node.raft-port")
-                        .hasMessageContaining(Integer.toString(config.node().raftPort()));
+                        .hasMessageContainingAll(
+                                "node.raft-port",
+                                Integer.toString(config.node().raftPort()),
+                                "node.data-directory",
+                                file.toString());
             }
+            Files.delete(file);
             cluster.startAll();
         }
     }
@@ -483,9 +496,80 @@ class CoordinatorNodeTest {
             Files.move(copied.node().dataDirectory(), directory.resolve("lost"));
             Files.move(backup, copied.node().dataDirectory());
             cluster.start(away, NodeHooks.of(cluster.fatal::add));
-            assertThatThrownBy(() -> cluster.start(copied, NodeHooks.of(cluster.fatal::add)))
-                    .isInstanceOf(NodeStartException.class)
-                    .hasMessageContainingAll("is a copy", "no serving member");
+            CoordinatorNode waiting = cluster.start(copied, NodeHooks.of(cluster.fatal::add));
+
+            assertThat(waiting.status()).as("open replicas, which could vote").isEmpty();
+            assertThat(health(cluster, copied)).isEqualTo(ServingStatus.NOT_SERVING);
+
+            cluster.start(cluster.configs.get(2), NodeHooks.of(cluster.fatal::add));
+            assertThat(commit(cluster, begin(cluster))).isEqualTo(Outcome.COMMITTED);
+        }
+    }
+
+    @Test
+    void movedNodeThatStartsFirstWaitsForItsPeers() throws Exception {
+        try (InProcessNodes cluster = new InProcessNodes(3, directory)) {
+            cluster.startAll();
+            cluster.initialize();
+            cluster.configs.parallelStream().forEach(config -> kill(cluster, config));
+            NodeConfig moved = cluster.configs.get(0);
+            Files.move(moved.node().dataDirectory(), directory.resolve("original"));
+            copy(directory.resolve("original"), moved.node().dataDirectory());
+
+            cluster.startAll();
+
+            awaitHealth(cluster, moved, ServingStatus.SERVING);
+            assertThat(cluster.fatal).isEmpty();
+        }
+    }
+
+    // Otherwise an operator would stop a healthy node, and with it the shard.
+    @Test
+    void hungDiskLowersSpareNodesAndNamesTheWrite() throws Exception {
+        Set<NodeId> hanging = ConcurrentHashMap.newKeySet();
+        CompletableFuture<Void> repaired = new CompletableFuture<>();
+        try (InProcessNodes cluster = new InProcessNodes(3, directory);
+                AdminChannels admin = new AdminChannels(Duration.ofSeconds(20))) {
+            for (NodeConfig config : cluster.configs) {
+                cluster.start(config, NodeHooks.of(cluster.fatal::add).with((point, xid) -> {
+                    if (point == FaultPoint.LOG_BEFORE_FORCE
+                            && hanging.contains(config.node().id())) {
+                        repaired.join();
+                    }
+                }));
+            }
+            cluster.initialize();
+            NodeId leader = cluster.leader().id();
+            NodeConfig follower = cluster.configs.stream()
+                    .filter(config -> !config.node().id().equals(leader))
+                    .findFirst()
+                    .orElseThrow();
+            NodeId id = follower.node().id();
+            Callable<ClusterSurvey> survey =
+                    () -> ClusterSurvey.of(List.of(follower.self().clientAddress()), admin::admin);
+            awaitHealth(cluster, follower, ServingStatus.SERVING);
+            try {
+                hanging.add(id);
+                commit(cluster, begin(cluster));
+
+                ClusterSurvey stalled = await().atMost(Duration.ofSeconds(40))
+                        .until(
+                                survey,
+                                seen -> seen.stalledMembers(0).contains(id)
+                                        && seen.unreachableMembers(0).contains(id));
+                assertThat(stalled.spareNodes()).isLessThan(1);
+                assertThat(stalled.status(id)
+                                .orElseThrow()
+                                .shards()
+                                .get(0)
+                                .health()
+                                .stalledWrite())
+                        .contains("log of shard 0");
+                awaitHealth(cluster, follower, ServingStatus.NOT_SERVING);
+            } finally {
+                repaired.complete(null);
+            }
+            await().atMost(Duration.ofSeconds(40)).until(survey, seen -> seen.spareNodes() == 1);
         }
     }
 

@@ -53,6 +53,8 @@ class ArchitectureTest {
             Map.entry("dev.assent.coordinator.replication.RaftNode", "waits for Raft outside the shard's thread"),
             Map.entry("dev.assent.coordinator.security.NodeCertificates", "polls its certificate files"),
             Map.entry("dev.assent.coordinator.session.ParticipantSessions", "the clock and timer of session leases"),
+            Map.entry("dev.assent.coordinator.replication.ReplicaMonitor", "measures how long writes and peers stall"),
+            Map.entry("dev.assent.coordinator.monitor.NodeMonitor", "samples the shards and the disk"),
             Map.entry("dev.assent.coordinator.shard.Clocks", "the clocks of all shards"),
             Map.entry("dev.assent.coordinator.shard.ShardLoop", "the shard's single thread"),
             Map.entry("dev.assent.databases.Polling", "waits for a process, with a deadline"),
@@ -103,13 +105,22 @@ class ArchitectureTest {
 
     /** The classes that may use gRPC's Netty transport, each with its reason. */
     private static final Map<String, String> TRANSPORTS = Map.of(
-            "dev.assent.coordinator.server.ClientServer", "the node's server",
-            "dev.assent.coordinator.server.ConnectionLimiter", "accepts the server's connections",
-            "dev.assent.coordinator.server.ConnectionGuard", "enforces transport-level limits",
-            "dev.assent.samples.shop.ShopProcess", "the sample's server",
-            "dev.assent.sdk.internal.threephase.PeerTransport", "connections between participants",
-            "dev.assent.sdk.internal.session.NodeChannelFactory", "connections to the nodes",
-            "dev.assent.sdk.internal.session.GrpcVersionCheck", "checks that the transport can be loaded");
+            "dev.assent.coordinator.server.ClientServer",
+            "the node's server",
+            "dev.assent.coordinator.server.ConnectionLimiter",
+            "accepts the server's connections",
+            "dev.assent.coordinator.server.ConnectionGuard",
+            "enforces transport-level limits",
+            "dev.assent.coordinator.monitor.HttpEndpoint",
+            "serves metrics and the readiness probe",
+            "dev.assent.samples.shop.ShopProcess",
+            "the sample's server",
+            "dev.assent.sdk.internal.threephase.PeerTransport",
+            "connections between participants",
+            "dev.assent.sdk.internal.session.NodeChannelFactory",
+            "connections to the nodes",
+            "dev.assent.sdk.internal.session.GrpcVersionCheck",
+            "checks that the transport can be loaded");
 
     private static final Set<String> RANDOM_TYPES = Set.of(
             "java.util.Random",

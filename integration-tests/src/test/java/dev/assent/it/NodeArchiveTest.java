@@ -53,6 +53,10 @@ class NodeArchiveTest {
                             .waitFor())
                     .as(() -> read(log))
                     .isZero();
+            // The disaster runbook needs this command on a machine that has only the archive.
+            assertThat(assent(directory, log, "doctor", "--help").waitFor())
+                    .as(() -> read(log))
+                    .isZero();
         } finally {
             node.destroyForcibly().waitFor();
         }
@@ -92,6 +96,7 @@ class NodeArchiveTest {
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log));
+        builder.environment().put("ASSENT_HOME", directory.toString());
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         return builder.start();
     }

@@ -54,7 +54,7 @@ class StartupFailureTest {
 
             assertThat(exit.exitCode()).isEqualTo(FAILED);
             assertThat(exit.output())
-                    .contains("127.0.0.1:" + taken.getLocalPort(), "node.client-port", "Stop that process")
+                    .contains("127.0.0.1:" + taken.getLocalPort(), "node.client-port", "Free the ports")
                     .doesNotContain("\tat ");
         }
     }
@@ -66,7 +66,7 @@ class StartupFailureTest {
 
         assertThat(exit.exitCode()).isEqualTo(FAILED);
         assertThat(exit.output())
-                .contains("Data directory /proc/assent cannot be used", "node.data-directory")
+                .contains("/proc/assent", "node.data-directory")
                 .doesNotContain("\tat ");
     }
 

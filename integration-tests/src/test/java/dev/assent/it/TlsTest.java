@@ -29,13 +29,16 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
-import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.util.AdvancedTlsX509KeyManager;
 import io.grpc.util.AdvancedTlsX509TrustManager;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,17 +104,17 @@ class TlsTest {
             node:
               id: node-%d
               data-directory: data/%d
+              http-port: %d
             tls:
               certificate: node.crt
               key: node.key
               node-authorities: nodes-ca.crt
               client-authorities: clients-ca.crt
-              health-port: %d
-            """.formatted(node, node, healthPort(node)));
+            """.formatted(node, node, httpPort(node)));
         return Files.writeString(directory.resolve("node-" + node + ".yaml"), text);
     }
 
-    private int healthPort(int node) {
+    private int httpPort(int node) {
         return ports.get(2 * NODES + node - 1);
     }
 
@@ -185,25 +188,17 @@ class TlsTest {
 
     // Kubernetes probes have no client certificate.
     @Test
-    void healthPortNeedsNoCertificateAndServesOnlyHealthChecks() {
-        String address = "127.0.0.1:" + healthPort(1);
-        ManagedChannel channel = Grpc.newChannelBuilder(address, InsecureChannelCredentials.create())
+    void readinessProbeNeedsNoCertificate() {
+        HttpRequest probe = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort(1) + "/ready"))
                 .build();
-        try (AdminChannels channels = new AdminChannels(TIMEOUT)) {
-            Await.that(
-                    "the node is healthy",
-                    TIMEOUT,
-                    () -> HealthGrpc.newBlockingStub(channel)
-                            .check(HealthCheckRequest.getDefaultInstance())
-                            .getStatus()
-                            .equals(ServingStatus.SERVING));
-            assertThatThrownBy(() -> channels.admin(address).node())
-                    .isInstanceOfSatisfying(
-                            StatusRuntimeException.class,
-                            refused -> assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.UNIMPLEMENTED));
-        } finally {
-            channel.shutdownNow();
-        }
+        HttpClient client = HttpClient.newHttpClient();
+        Await.that(
+                "the node is ready",
+                TIMEOUT,
+                () -> client.sendAsync(probe, HttpResponse.BodyHandlers.discarding())
+                                .join()
+                                .statusCode()
+                        == 200);
     }
 
     // Otherwise any client that may begin a transaction could write to the log.

@@ -73,8 +73,27 @@ final class ClusterStatusReport {
             if (survey.leader(shard).isEmpty()) {
                 text.append("\n").append(terminal.styled(Terminal.Style.BAD, "Shard " + shard + " has no leader."));
             }
+            for (Replica replica : replicas(shard)) {
+                stall(shard, replica)
+                        .ifPresent(stall -> text.append("\n")
+                                .append(terminal.styled(
+                                        Terminal.Style.BAD,
+                                        "Node " + replica.node() + " is stalled: " + stall
+                                                + ". Do not stop another node.")));
+            }
         }
         return text.toString();
+    }
+
+    /** Describes why a replica that answers makes no progress. */
+    private Optional<String> stall(int shard, Replica replica) {
+        return replica.status()
+                .flatMap(status -> status.health().stalledWrite().isEmpty()
+                        ? survey.stalledMembers(shard).stream()
+                                .filter(id -> id.value().equals(replica.node()))
+                                .findAny()
+                                .map(id -> "the leader of shard " + shard + " cannot replicate to it")
+                        : Optional.of(status.health().stalledWrite() + " has not finished"));
     }
 
     private Table nodeTable() {
@@ -166,6 +185,7 @@ final class ClusterStatusReport {
         entry.put("node", replica.node())
                 .put("member", replica.isMember())
                 .put("answers", replica.status().isPresent());
+        stall(shard, replica).ifPresent(stall -> entry.put("stalled", stall));
         replica.status()
                 .ifPresent(status -> entry.put("term", status.leadership().term())
                         .put("commitIndex", status.progress().commitIndex())

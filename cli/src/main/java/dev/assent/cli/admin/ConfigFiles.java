@@ -19,8 +19,19 @@ public final class ConfigFiles {
      * @throws CommandFailedException if the configuration is invalid; lists every error on its own line
      */
     public static NodeConfig load(Path file) {
+        return load(file, false);
+    }
+
+    /** Like {@link #load(Path)}, for a node that is about to start. See {@link NodeConfigLoader#loadForStart}. */
+    public static NodeConfig loadForStart(Path file) {
+        return load(file, true);
+    }
+
+    private static NodeConfig load(Path file, boolean isForStart) {
         try {
-            return NodeConfigLoader.load(file, System.getenv());
+            return isForStart
+                    ? NodeConfigLoader.loadForStart(file, System.getenv())
+                    : NodeConfigLoader.load(file, System.getenv());
         } catch (InvalidConfigException e) {
             List<String> errors = e.errors();
             String count = errors.size() == 1 ? "1 error" : errors.size() + " errors";

@@ -35,6 +35,9 @@ final class DevCluster implements AutoCloseable {
     /** The distance from a node's client port to its Raft port. */
     private static final int RAFT_OFFSET = 100;
 
+    /** The distance from a node's client port to its HTTP port. */
+    private static final int HTTP_OFFSET = 200;
+
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(60);
 
     /** Long enough to observe how the other nodes continue without the halted node. */
@@ -66,13 +69,19 @@ final class DevCluster implements AutoCloseable {
                                 member.id(),
                                 members,
                                 directory.resolve(member.id().value()))
-                        .with(cluster))
+                        .with(cluster)
+                        .withHttpPort(member.clientPort() + HTTP_OFFSET))
                 .toList();
     }
 
     /** Returns the members and their addresses. */
     List<Member> members() {
         return configs.get(0).cluster().members();
+    }
+
+    /** Returns the URL of the member's metrics. */
+    static String metricsUrl(Member member) {
+        return "http://" + Member.address(member.host(), member.clientPort() + HTTP_OFFSET) + "/metrics";
     }
 
     /** Returns a future that completes with the cause when a node stops on a fatal error. */

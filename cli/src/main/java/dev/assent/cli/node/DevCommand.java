@@ -43,9 +43,8 @@ final class DevCommand extends Command {
             names = "--port",
             paramLabel = "PORT",
             defaultValue = "7101",
-            description =
-                    "Client port of the first node. The other nodes use the next two ports, and each Raft port is 100"
-                            + " higher. Default: 7101.")
+            description = "Client port of the first node. The other nodes use the next two ports. Each Raft port is 100"
+                    + " higher, and each metrics port 200. Default: 7101.")
     private int port;
 
     @Option(
@@ -98,16 +97,18 @@ final class DevCommand extends Command {
                 .put("coordinators", addresses)
                 .put("data", directory.toString());
         ArrayNode nodes = object.putArray("nodes");
-        Table table = new Table("NODE", "CLIENTS", "RAFT");
+        ArrayNode metrics = object.putArray("metrics");
+        Table table = new Table("NODE", "CLIENTS", "RAFT", "METRICS");
         for (Member member : members) {
-            table.row(member.id(), member.clientAddress(), member.raftAddress());
+            table.row(member.id(), member.clientAddress(), member.raftAddress(), DevCluster.metricsUrl(member));
+            metrics.add(DevCluster.metricsUrl(member));
             nodes.addObject()
                     .put("id", member.id().value())
                     .put("client", member.clientAddress())
                     .put("raft", member.raftAddress());
         }
         String kept = data == null ? " (deleted on exit)" : "";
-        print(
+        printLine(
                 object,
                 "Cluster " + identity.id() + " is ready.\n\n" + table.text(terminal()) + "\n\nConnect to " + addresses
                         + "\nData in " + directory + kept + "\nPress Ctrl-C to stop.");

@@ -9,6 +9,7 @@ import dev.assent.cli.admin.ConfigFiles;
 import dev.assent.coordinator.CoordinatorNode;
 import dev.assent.coordinator.NodeHooks;
 import dev.assent.coordinator.NodeStartException;
+import dev.assent.coordinator.config.LogFormat;
 import dev.assent.coordinator.config.Member;
 import dev.assent.coordinator.config.NodeConfig;
 import dev.assent.coordinator.util.Problem;
@@ -48,7 +49,10 @@ final class ServerCommand extends Command {
 
     @Override
     protected ExitStatus run() throws IOException, InterruptedException {
-        NodeConfig loaded = ConfigFiles.load(config);
+        NodeConfig loaded = ConfigFiles.loadForStart(config);
+        if (loaded.node().logFormat() == LogFormat.JSON) {
+            JsonLogEncoder.install();
+        }
         if (restart) {
             int exitCode = new NodeSupervisor(nodeCommandLine(), progress()::note).supervise();
             return () -> exitCode;
@@ -80,7 +84,7 @@ final class ServerCommand extends Command {
             throw new CommandFailedException(ExitCode.FAILED, e.problem(), e);
         }
         Runtime.getRuntime().addShutdownHook(new Thread(node::close, "assent-stop"));
-        printStarted(loaded, !node.status().isEmpty());
+        printStarted(loaded, node.isInitialized());
         String cause = fatal.join();
         if (node.wasRemoved()) {
             progress().step("Node " + loaded.node().id() + " was removed from its cluster and has stopped.");
@@ -105,7 +109,7 @@ final class ServerCommand extends Command {
                         + "To create a cluster once all nodes are running: ./assent cluster init --config "
                         + config + "\nTo join an existing cluster: ./assent cluster add "
                         + loaded.self().clientAddress();
-        print(
+        printLine(
                 Json.object()
                         .put("node", loaded.node().id().value())
                         .put("address", address)

@@ -44,7 +44,9 @@ public final class AdminCodec {
                 .setCommitIndex(Math.max(0, status.progress().commitIndex()))
                 .setLogBytes(status.disk().logBytes())
                 .setSnapshotBytes(status.disk().snapshotBytes())
-                .setForcedWrites(status.disk().forcedWrites());
+                .setForcedWrites(status.disk().forcedWrites())
+                .setStalledWrite(status.health().stalledWrite());
+        status.health().stalledMembers().forEach(member -> builder.addStalledMembers(member.value()));
         status.members()
                 .forEach(member -> builder.addMembers(dev.assent.proto.v1.ShardMember.newBuilder()
                         .setId(member.id().value())
@@ -113,7 +115,10 @@ public final class AdminCodec {
                 status.getMembersList().stream()
                         .map(member -> new ShardMember(
                                 new NodeId(member.getId()), member.getClientAddress(), member.getRaftAddress()))
-                        .toList());
+                        .toList(),
+                new ShardStatus.Health(
+                        status.getStalledWrite(),
+                        status.getStalledMembersList().stream().map(NodeId::new).toList()));
     }
 
     public static NodeCounts read(dev.assent.proto.v1.NodeCounts counts) {

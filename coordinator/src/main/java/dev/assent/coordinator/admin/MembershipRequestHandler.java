@@ -64,8 +64,10 @@ final class MembershipRequestHandler {
      */
     Set<NodeId> knownMembers() {
         return control.knownMembers()
-                .orElseThrow(
-                        () -> AdminErrors.failure(Status.Code.UNAVAILABLE, "OPENING", "the node is opening its logs"));
+                .orElseThrow(() -> AdminErrors.failure(
+                        Status.Code.UNAVAILABLE,
+                        "OPENING",
+                        "the node is opening its logs or waits for its peers, see its log"));
     }
 
     private int shard(int asked) {

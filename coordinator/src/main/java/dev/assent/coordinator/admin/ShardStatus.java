@@ -12,10 +12,29 @@ import java.util.Optional;
  * @param progress the replica's log indexes
  * @param disk the replica's disk usage
  * @param members the members by ID; during a change, both the old and the new members
+ * @param health the stalls that the replica knows of
  */
-public record ShardStatus(int shard, Leadership leadership, Progress progress, Disk disk, List<ShardMember> members) {
+public record ShardStatus(
+        int shard, Leadership leadership, Progress progress, Disk disk, List<ShardMember> members, Health health) {
     public ShardStatus {
         members = List.copyOf(members);
+    }
+
+    /** Creates the status of a replica that knows of no stall. */
+    public ShardStatus(int shard, Leadership leadership, Progress progress, Disk disk, List<ShardMember> members) {
+        this(shard, leadership, progress, disk, members, new Health("", List.of()));
+    }
+
+    /**
+     * The stalls that a replica knows of.
+     *
+     * @param stalledWrite describes a disk write of this node that has not finished for seconds; empty if there is none
+     * @param stalledMembers the members that do not respond or do not store new entries; only the leader knows them
+     */
+    public record Health(String stalledWrite, List<NodeId> stalledMembers) {
+        public Health {
+            stalledMembers = List.copyOf(stalledMembers);
+        }
     }
 
     /**

@@ -49,6 +49,17 @@ final class ConfigKeys {
             ValueType.PORT,
             "the raft-port of its member entry",
             "The port for Raft traffic between nodes.");
+    static final ConfigKey<Integer> HTTP_PORT = ConfigKey.derived(
+            "node.http-port",
+            ValueType.PORT,
+            "none: no metrics",
+            "The HTTP port for /metrics and /ready. It serves nothing else, and uses neither TLS nor authentication.");
+    static final ConfigKey<LogFormat> LOG_FORMAT = ConfigKey.withDefault(
+            "log.format",
+            ValueType.LOG_FORMAT,
+            "text",
+            "The format of the node's log. With json, each line is one object, with values such as xid and shard as"
+                    + " fields.");
     static final ConfigKey<Path> DATA_DIRECTORY = ConfigKey.required(
             "node.data-directory",
             ValueType.PATH,
@@ -80,13 +91,6 @@ final class ConfigKeys {
             "none",
             "The certificate authorities for applications. Their certificates permit beginning transactions and taking"
                     + " part in them.");
-
-    static final ConfigKey<Integer> HEALTH_PORT = ConfigKey.derived(
-            "tls.health-port",
-            ValueType.PORT,
-            "none: health checks need a certificate",
-            "A port that serves only gRPC health checks, without TLS. Use it for probes that cannot present a"
-                    + " certificate, such as those of Kubernetes.");
 
     static final ConfigKey<Duration> TIMEOUT = ConfigKey.withDefault(
             "transactions.timeout",
@@ -180,12 +184,13 @@ final class ConfigKeys {
             LISTEN_HOST,
             CLIENT_PORT,
             RAFT_PORT,
+            HTTP_PORT,
             DATA_DIRECTORY,
+            LOG_FORMAT,
             CERTIFICATE,
             PRIVATE_KEY,
             NODE_AUTHORITIES,
             CLIENT_AUTHORITIES,
-            HEALTH_PORT,
             TIMEOUT,
             TIMEOUT_CAP,
             PREPARE_TIMEOUT,

@@ -70,11 +70,11 @@ final class CrossFieldValidator {
                     raw.find(ConfigKeys.RAFT_PORT.path()).isPresent() ? ConfigKeys.RAFT_PORT : ConfigKeys.CLIENT_PORT;
             add(where(written), written.path(), "client and raft port are both " + clientPort, "two different ports");
         }
-        settings.find(ConfigKeys.HEALTH_PORT)
+        settings.find(ConfigKeys.HTTP_PORT)
                 .filter(port -> port == clientPort || port == raftPort)
                 .ifPresent(port -> add(
-                        where(ConfigKeys.HEALTH_PORT),
-                        ConfigKeys.HEALTH_PORT.path(),
+                        where(ConfigKeys.HTTP_PORT),
+                        ConfigKeys.HTTP_PORT.path(),
                         port + " is this node's client or raft port",
                         "a separate port"));
         List<Member> others =

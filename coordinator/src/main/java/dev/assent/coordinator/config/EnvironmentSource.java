@@ -5,16 +5,21 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Reads overrides from environment variables named {@code ASSENT_} plus the setting's path in upper case. An unknown
- * {@code ASSENT_} variable is an error, because a typo would otherwise silently leave the file's value in effect.
+ * Reads overrides from environment variables named {@code ASSENT_} plus the setting's path in upper case. A misspelled
+ * setting is an error, because it would leave the file's value in effect. Other variables with that prefix, such as
+ * {@code ASSENT_HOME}, belong to the user's scripts and are only logged.
  */
 final class EnvironmentSource {
+    private static final Logger LOG = LoggerFactory.getLogger(EnvironmentSource.class);
     private static final String PREFIX = "ASSENT_";
 
     /** Variables that the launcher and the CLI read. */
@@ -44,14 +49,16 @@ final class EnvironmentSource {
             } else if (path != null && !isServiceAddress(text)) {
                 raw.put(path, new RawConfig.Value(text, where));
             } else if (path == null && variable.startsWith(PREFIX) && !isIgnored(variable)) {
-                String hint = SpellingSuggestions.closest(variable, pathOf.keySet())
-                        .map(suggestion -> "; did you mean " + suggestion + "?")
-                        .orElse("");
-                raw.addError(
-                        where,
-                        "",
-                        "does not match any setting" + hint,
-                        "ASSENT_ followed by a setting's path in upper case");
+                Optional<String> meant = SpellingSuggestions.closest(variable, pathOf.keySet());
+                if (meant.isPresent()) {
+                    raw.addError(
+                            where,
+                            "",
+                            "does not match any setting; did you mean " + meant.get() + "?",
+                            "ASSENT_ followed by a setting's path in upper case");
+                } else {
+                    LOG.info("Ignored an environment variable that is not a setting: name={}", variable);
+                }
             }
         });
     }

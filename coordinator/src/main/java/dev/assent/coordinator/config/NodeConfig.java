@@ -84,7 +84,29 @@ public record NodeConfig(
 
     /** Returns a copy that listens on other ports than the advertised ports, for use behind a proxy. */
     public NodeConfig listeningAt(int clientPort, int raftPort) {
-        NodeSettings moved = new NodeSettings(node.id(), node.listenHost(), clientPort, raftPort, node.dataDirectory());
+        return with(new NodeSettings(
+                node.id(),
+                node.listenHost(),
+                clientPort,
+                raftPort,
+                node.dataDirectory(),
+                node.httpPort(),
+                node.logFormat()));
+    }
+
+    /** Returns a copy that serves metrics and the readiness probe on the port. */
+    public NodeConfig withHttpPort(int port) {
+        return with(new NodeSettings(
+                node.id(),
+                node.listenHost(),
+                node.clientPort(),
+                node.raftPort(),
+                node.dataDirectory(),
+                Optional.of(port),
+                node.logFormat()));
+    }
+
+    private NodeConfig with(NodeSettings moved) {
         return new NodeConfig(cluster, moved, transactions, sessions, outcomes, raft, tls);
     }
 

@@ -28,10 +28,18 @@ public final class NodeConfigLoader {
      * @throws InvalidConfigException with all errors, if there are any
      */
     public static NodeConfig load(Path file, Map<String, String> environment) throws InvalidConfigException {
-        return new NodeConfigLoader(file).load(environment);
+        return new NodeConfigLoader(file).load(environment, false);
     }
 
-    private NodeConfig load(Map<String, String> environment) throws InvalidConfigException {
+    /**
+     * Like {@link #load}, for a node that is about to start on this machine. If the configuration is invalid, the errors also
+     * include busy ports and an unusable data directory, so that the user can fix everything in one pass.
+     */
+    public static NodeConfig loadForStart(Path file, Map<String, String> environment) throws InvalidConfigException {
+        return new NodeConfigLoader(file).load(environment, true);
+    }
+
+    private NodeConfig load(Map<String, String> environment, boolean isForStart) throws InvalidConfigException {
         if (!new YamlSource(file.toString(), raw).read(YamlWalker.readFile(file))) {
             throw new InvalidConfigException(raw.errors());
         }
@@ -48,9 +56,33 @@ public final class NodeConfigLoader {
                 .toList()
                 .forEach(errors::add);
         if (!errors.isEmpty()) {
+            if (isForStart) {
+                checkHost(members);
+            }
             throw new InvalidConfigException(errors);
         }
         return build(members, tls.settings());
+    }
+
+    /** Checks the valid settings against this machine. */
+    private void checkHost(List<Member> members) {
+        HostCheck check = new HostCheck();
+        String host = settings.get(ConfigKeys.LISTEN_HOST);
+        Optional<Member> self = settings.find(ConfigKeys.NODE_ID)
+                .flatMap(id -> members.stream()
+                        .filter(member -> member.id().equals(id))
+                        .findFirst());
+        settings.find(ConfigKeys.CLIENT_PORT)
+                .or(() -> self.map(Member::clientPort))
+                .ifPresent(port -> check.port(ConfigKeys.CLIENT_PORT, host, port));
+        settings.find(ConfigKeys.RAFT_PORT)
+                .or(() -> self.map(Member::raftPort))
+                .ifPresent(port -> check.port(ConfigKeys.RAFT_PORT, host, port));
+        settings.find(ConfigKeys.HTTP_PORT).ifPresent(port -> check.port(ConfigKeys.HTTP_PORT, host, port));
+        settings.find(ConfigKeys.DATA_DIRECTORY).map(this::resolved).ifPresent(check::directory);
+        check.problems()
+                .forEach((path, problem) -> errors.add(new ConfigError(
+                        raw.find(path).map(RawConfig.Value::where).orElse(fileLocation()), path, problem, "")));
     }
 
     private List<Member> members() {
@@ -139,7 +171,9 @@ public final class NodeConfigLoader {
                 settings.get(ConfigKeys.LISTEN_HOST),
                 settings.find(ConfigKeys.CLIENT_PORT).orElse(self.clientPort()),
                 settings.find(ConfigKeys.RAFT_PORT).orElse(self.raftPort()),
-                resolved(settings.get(ConfigKeys.DATA_DIRECTORY)));
+                resolved(settings.get(ConfigKeys.DATA_DIRECTORY)),
+                settings.find(ConfigKeys.HTTP_PORT),
+                settings.get(ConfigKeys.LOG_FORMAT));
         return new NodeConfig(
                 cluster,
                 node,

@@ -2,6 +2,7 @@ package dev.assent.coordinator.config;
 
 import dev.assent.protocol.coordinator.NodeId;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * The settings specific to one node.
@@ -11,8 +12,17 @@ import java.nio.file.Path;
  * @param clientPort the gRPC port for applications, participants and the CLI
  * @param raftPort the port for Raft traffic
  * @param dataDirectory holds the identity, Raft log and snapshots; must be persistent and not shared
+ * @param httpPort the port for metrics and the readiness probe; if empty, the node collects no metrics
+ * @param logFormat the format of the log
  */
-public record NodeSettings(NodeId id, String listenHost, int clientPort, int raftPort, Path dataDirectory) {
+public record NodeSettings(
+        NodeId id,
+        String listenHost,
+        int clientPort,
+        int raftPort,
+        Path dataDirectory,
+        Optional<Integer> httpPort,
+        LogFormat logFormat) {
     /** The default listen address, which keeps a new installation off the network. */
     public static final String LOOPBACK = "127.0.0.1";
 
@@ -23,5 +33,10 @@ public record NodeSettings(NodeId id, String listenHost, int clientPort, int raf
         if (clientPort == raftPort) {
             throw new IllegalArgumentException("client and raft port are both " + clientPort);
         }
+    }
+
+    /** Creates settings without an HTTP port and with a text log. */
+    public NodeSettings(NodeId id, String listenHost, int clientPort, int raftPort, Path dataDirectory) {
+        this(id, listenHost, clientPort, raftPort, dataDirectory, Optional.empty(), LogFormat.TEXT);
     }
 }

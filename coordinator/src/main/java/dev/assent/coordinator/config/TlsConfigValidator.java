@@ -41,13 +41,11 @@ final class TlsConfigValidator {
                                 resolved.apply(certificate),
                                 resolved.apply(settings.get(ConfigKeys.PRIVATE_KEY)),
                                 resolved.apply(settings.get(ConfigKeys.NODE_AUTHORITIES))),
-                        resolved.apply(settings.get(ConfigKeys.CLIENT_AUTHORITIES)),
-                        settings.find(ConfigKeys.HEALTH_PORT)));
+                        resolved.apply(settings.get(ConfigKeys.CLIENT_AUTHORITIES))));
     }
 
     List<FileError> check() {
-        if (ConfigKeys.TLS.stream().noneMatch(key -> settings.find(key).isPresent())
-                && settings.find(ConfigKeys.HEALTH_PORT).isEmpty()) {
+        if (ConfigKeys.TLS.stream().noneMatch(key -> settings.find(key).isPresent())) {
             return List.of();
         }
         Optional<List<X509Certificate>> chain = read(ConfigKeys.CERTIFICATE, Pem::certificates);

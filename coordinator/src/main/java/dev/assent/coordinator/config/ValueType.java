@@ -43,6 +43,11 @@ record ValueType<T>(String allowed, Function<String, T> parser) {
         }
         return text.equals("true");
     });
+    static final ValueType<LogFormat> LOG_FORMAT = new ValueType<>("text or json", text -> switch (text) {
+        case "text" -> LogFormat.TEXT;
+        case "json" -> LogFormat.JSON;
+        default -> throw new IllegalArgumentException("neither text nor json");
+    });
     static final ValueType<Path> PATH = path("a directory; relative to the configuration file");
     static final ValueType<Path> FILE = path("a PEM file; relative to the configuration file");
 

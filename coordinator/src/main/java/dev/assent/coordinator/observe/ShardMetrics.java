@@ -80,7 +80,7 @@ public final class ShardMetrics implements ShardObserver {
     }
 
     @Override
-    public void turnEnded(int shard, int items, int effects) {
+    public void turnEnded(int shard, int items, int effects, long durationNanos) {
         turns.increment();
     }
 }

@@ -27,8 +27,9 @@ public interface ShardObserver {
      *
      * @param items the number of messages and log events processed
      * @param effects the number of effects that the core returned
+     * @param durationNanos the time that the iteration took
      */
-    default void turnEnded(int shard, int items, int effects) {}
+    default void turnEnded(int shard, int items, int effects, long durationNanos) {}
 
     /** Returns an observer that calls both observers in order. */
     static ShardObserver both(ShardObserver first, ShardObserver second) {
@@ -52,9 +53,9 @@ public interface ShardObserver {
             }
 
             @Override
-            public void turnEnded(int shard, int items, int effects) {
-                first.turnEnded(shard, items, effects);
-                second.turnEnded(shard, items, effects);
+            public void turnEnded(int shard, int items, int effects, long durationNanos) {
+                first.turnEnded(shard, items, effects, durationNanos);
+                second.turnEnded(shard, items, effects, durationNanos);
             }
         };
     }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -21,6 +22,11 @@ import org.slf4j.LoggerFactory;
 final class CommitWatermarkUpdater {
     private static final Logger LOG = LoggerFactory.getLogger(CommitWatermarkUpdater.class);
 
+    /** An idle node rewrites unchanged watermarks this often. Otherwise it could not notice that its disk hangs. */
+    private static final int UPDATES_PER_PROBE = 5;
+
+    private final AtomicLong writes = new AtomicLong();
+    private long updates;
     private final CommitWatermarks watermarks;
     private final List<ShardReplica> replicas;
 
@@ -46,7 +52,17 @@ final class CommitWatermarkUpdater {
                 LOG.debug("Could not read the commit indexes: shard={}", replica.shard(), e);
             }
         }
-        watermarks.raise(committed);
+        writes.incrementAndGet();
+        try {
+            watermarks.raise(committed, ++updates % UPDATES_PER_PROBE == 0);
+        } finally {
+            writes.incrementAndGet();
+        }
+    }
+
+    /** Returns a counter that grows when a write starts and when it ends, so it is odd during a write. Never blocks. */
+    long writes() {
+        return writes.get();
     }
 
     /**

@@ -58,6 +58,9 @@ public final class RaftNode implements AutoCloseable {
     /** Runs the free space check. It never waits for a write, because a disk fills fastest while it is busy. */
     private final ScheduledExecutorService spaceWatcher;
 
+    /** Samples the replicas' progress. It never touches the disk, so it can report that the disk hangs. */
+    private final ScheduledExecutorService progressWatcher;
+
     private final DiskSpaceCheck diskSpace;
     private final RaftPortGuard gate;
     private final ScheduledExecutorService removalExecutor;
@@ -108,6 +111,7 @@ public final class RaftNode implements AutoCloseable {
         this.worker = thread("assent-raft-" + identity.node());
         this.diskWatcher = thread("assent-disk-" + identity.node());
         this.spaceWatcher = thread("assent-room-" + identity.node());
+        this.progressWatcher = thread("assent-progress-" + identity.node());
         this.removalExecutor = thread("assent-removal-" + identity.node());
         this.removalDetector = new RemovalDetector(this, removalExecutor);
     }
@@ -200,6 +204,10 @@ public final class RaftNode implements AutoCloseable {
                 replicas.stream().map(StuckCandidateDetector::new).toList());
         watch(spaceWatcher, DiskHealthCheck.SPACE_CHECK_MILLIS, watch::checkSpace);
         watch(diskWatcher, DiskHealthCheck.WRITE_CHECK_MILLIS, watch::checkWritesAndElections);
+        watch(progressWatcher, ReplicaMonitor.SAMPLE_MILLIS, () -> {
+            replicas.forEach(replica -> replica.monitor().sample(keeper.writes()));
+            return Optional.empty();
+        });
     }
 
     /**
@@ -283,6 +291,16 @@ public final class RaftNode implements AutoCloseable {
         return new ReplicaStatusReader(storage, identity, gateway()).read(replicas.get(shard));
     }
 
+    /** Returns the replica's recent progress. Never blocks. */
+    public ReplicaHealth health(int shard) {
+        return replicas.get(shard).monitor().health();
+    }
+
+    /** Returns a quantile, from 0 to 1, of the duration of the replica's log syncs in about the last five minutes. */
+    public double logSyncSeconds(int shard, double quantile) {
+        return new ReplicaStatusReader(storage, identity, gateway()).syncSeconds(replicas.get(shard), quantile);
+    }
+
     /** Returns the shard's last known leader, which may be stale. */
     public Optional<NodeId> leader(int shard) {
         return new ReplicaStatusReader(storage, identity, gateway()).leader(replicas.get(shard));
@@ -299,11 +317,13 @@ public final class RaftNode implements AutoCloseable {
 
     /**
      * Returns whether this node is nearly current in every shard, so that another member can stop without delaying
-     * commits. False while a shard has no leader.
+     * commits. False while a shard has no leader or a disk write is stalled.
      */
     public boolean hasCaughtUp() {
         ReplicaStatusReader reader = new ReplicaStatusReader(storage, identity, gateway());
-        return replicas.stream().allMatch(reader::hasCaughtUp);
+        return replicas.stream()
+                .allMatch(replica -> reader.hasCaughtUp(replica)
+                        && replica.monitor().health().stalledWrite().isEmpty());
     }
 
     /** Transfers the leaderships, applies the committed entries and closes. Takes a few seconds at most. */
@@ -353,6 +373,7 @@ public final class RaftNode implements AutoCloseable {
         worker.shutdown();
         diskWatcher.shutdown();
         spaceWatcher.shutdown();
+        progressWatcher.shutdown();
         removalExecutor.shutdown();
         RaftGateway present = gateway;
         if (present != null) {

@@ -4,6 +4,7 @@ import static org.apache.ratis.metrics.RatisMetrics.RATIS_APPLICATION_NAME_METRI
 import static org.apache.ratis.server.metrics.RaftLogMetricsBase.RATIS_LOG_WORKER_METRICS;
 import static org.apache.ratis.server.metrics.RaftLogMetricsBase.RATIS_LOG_WORKER_METRICS_DESC;
 import static org.apache.ratis.server.metrics.SegmentedRaftLogMetrics.RAFT_LOG_FLUSH_COUNT;
+import static org.apache.ratis.server.metrics.SegmentedRaftLogMetrics.RAFT_LOG_FLUSH_TIME;
 
 import dev.assent.coordinator.replication.storage.MemberAddresses;
 import dev.assent.coordinator.replication.storage.MemberHistory;
@@ -19,6 +20,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.metrics.MetricRegistryInfo;
+import org.apache.ratis.metrics.RatisMetricRegistry;
+import org.apache.ratis.metrics.Timekeeper;
+import org.apache.ratis.metrics.impl.DefaultTimekeeperImpl;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -150,17 +154,42 @@ final class ReplicaStatusReader {
                 .orElse(Long.MAX_VALUE);
     }
 
+    /** Returns the highest commit index that any member has reported. */
+    static long knownCommitIndex(RaftServer.Division division) {
+        return division.getCommitInfos().stream()
+                .mapToLong(CommitInfoProto::getCommitIndex)
+                .max()
+                .orElse(-1);
+    }
+
     /** Reads the sync count from Ratis's metrics. One sync can cover many entries, so only Ratis knows the count. */
     private static long forcedWrites(RaftServer.Division division) {
-        MetricRegistryInfo logWorker = new MetricRegistryInfo(
-                division.getMemberId().toString(),
-                RATIS_APPLICATION_NAME_METRICS,
-                RATIS_LOG_WORKER_METRICS,
-                RATIS_LOG_WORKER_METRICS_DESC);
-        return MetricRegistries.global()
-                .get(logWorker)
+        return logMetrics(division)
                 .map(registry -> registry.counter(RAFT_LOG_FLUSH_COUNT).getCount())
                 .orElse(0L);
+    }
+
+    /** Reads a quantile of the sync times from Ratis's metrics, because Ratis has no callback for the end of a sync. */
+    double syncSeconds(ShardReplica replica, double quantile) {
+        try {
+            Timekeeper syncs = logMetrics(gateway.division(replica.group()))
+                    .map(registry -> registry.timer(RAFT_LOG_FLUSH_TIME))
+                    .orElse(null);
+            return syncs instanceof DefaultTimekeeperImpl timed
+                    ? timed.getTimer().getSnapshot().getValue(quantile) / 1e9
+                    : 0;
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
+    private static Optional<RatisMetricRegistry> logMetrics(RaftServer.Division division) {
+        return MetricRegistries.global()
+                .get(new MetricRegistryInfo(
+                        division.getMemberId().toString(),
+                        RATIS_APPLICATION_NAME_METRICS,
+                        RATIS_LOG_WORKER_METRICS,
+                        RATIS_LOG_WORKER_METRICS_DESC));
     }
 
     /** Returns the size of the newest snapshot. Older snapshots are not counted. */

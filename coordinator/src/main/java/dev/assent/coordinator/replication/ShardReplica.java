@@ -11,6 +11,7 @@ import dev.assent.protocol.coordinator.ReplicatedState;
 import dev.assent.protocol.fault.FaultPoint;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.concurrent.Semaphore;
@@ -46,6 +47,7 @@ final class ShardReplica {
     private final RecordCodec codec;
     private final RaftShardLog log = new RaftShardLog(this);
     private final MemberHistory members = new MemberHistory();
+    private final ReplicaMonitor monitor = new ReplicaMonitor(this);
     private volatile @Nullable LogListener listener;
     private volatile @Nullable ShardStateMachine machine;
     private volatile boolean isRemoved;
@@ -79,6 +81,14 @@ final class ShardReplica {
 
     RaftShardLog log() {
         return log;
+    }
+
+    ReplicaMonitor monitor() {
+        return monitor;
+    }
+
+    Duration electionTimeoutMax() {
+        return node.settings().elections().timeoutMax();
     }
 
     RecordCodec codec() {

@@ -76,21 +76,18 @@ public final class ClientServer {
     });
     private final HealthStatusManager health = new HealthStatusManager();
     private final Server server;
-    private final Optional<Server> healthServer;
 
     /**
      * Builds the server without starting it. Its initial health status is NOT_SERVING.
      *
      * @param certificates empty disables TLS and authorization
-     * @param healthPort an additional port for health checks without authentication
      */
     public ClientServer(
             InetSocketAddress address,
             List<BindableService> services,
             MemoryBudget budget,
             ConnectionLimits limits,
-            Optional<NodeCertificates> certificates,
-            Optional<Integer> healthPort) {
+            Optional<NodeCertificates> certificates) {
         setHealthy(false);
         ServerServiceDefinition healthChecks =
                 ServerInterceptors.intercept(health.getHealthService(), new RequestSizeLimiter(Integer.MAX_VALUE));
@@ -105,13 +102,6 @@ public final class ClientServer {
         builder.addService(ServerInterceptors.intercept(
                 ProtoReflectionServiceV1.newInstance(), new RequestSizeLimiter(MAX_REFLECTION_CALLS)));
         this.server = builder.build();
-        this.healthServer = healthPort.map(port -> {
-            NettyServerBuilder open =
-                    builder(new InetSocketAddress(address.getAddress(), port), InsecureServerCredentials.create());
-            applyLimits(open, limits.forLowTraffic());
-            InboundBufferLimiter.install(open, budget);
-            return open.addService(healthChecks).build();
-        });
     }
 
     private NettyServerBuilder builder(InetSocketAddress address, ServerCredentials credentials) {
@@ -157,9 +147,6 @@ public final class ClientServer {
      */
     public void start() throws IOException {
         server.start();
-        if (healthServer.isPresent()) {
-            healthServer.get().start();
-        }
     }
 
     public int port() {
@@ -206,14 +193,12 @@ public final class ClientServer {
             server.shutdownNow();
             Thread.currentThread().interrupt();
         }
-        healthServer.ifPresent(open -> forceShutdown(open, KILL_TIMEOUT_MILLIS));
         freeThreads();
     }
 
     /** Cancels all calls immediately and releases the ports. */
     public void kill() {
         forceShutdown(server, KILL_TIMEOUT_MILLIS);
-        healthServer.ifPresent(open -> forceShutdown(open, KILL_TIMEOUT_MILLIS));
         freeThreads();
     }
 

@@ -17,7 +17,6 @@ import java.time.Duration;
 public record ConnectionLimits(int maxConnections, long heldBytes, Duration handshake, Duration idle) {
     private static final Duration HANDSHAKE = Duration.ofSeconds(10);
     private static final Duration IDLE = Duration.ofMinutes(5);
-    private static final int LOW_TRAFFIC_CONNECTIONS = 64;
 
     public ConnectionLimits {
         if (maxConnections < 1 || heldBytes < 1 || handshake.toMillis() < 1 || idle.toSeconds() < 1) {
@@ -32,15 +31,6 @@ public record ConnectionLimits(int maxConnections, long heldBytes, Duration hand
         long maxConnections = Math.min(share / MemoryBudget.FREE_BYTES, maxOpenFiles() / 2);
         return new ConnectionLimits(
                 (int) Math.max(1, Math.min(maxConnections, Integer.MAX_VALUE)), share, HANDSHAKE, IDLE);
-    }
-
-    /** Returns smaller limits for a low-traffic port. */
-    ConnectionLimits forLowTraffic() {
-        return new ConnectionLimits(
-                Math.min(maxConnections, LOW_TRAFFIC_CONNECTIONS),
-                Math.max(1, heldBytes / LOW_TRAFFIC_CONNECTIONS),
-                handshake,
-                idle);
     }
 
     private static long maxOpenFiles() {

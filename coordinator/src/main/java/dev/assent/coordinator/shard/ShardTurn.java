@@ -75,7 +75,12 @@ final class ShardTurn {
                 arrived.done().run();
             }
         }
-        ports.observer().turnEnded(identity.shard(), items.size(), effectCount);
+        ports.observer()
+                .turnEnded(
+                        identity.shard(),
+                        items.size(),
+                        effectCount,
+                        clocks.monotonicNanos().getAsLong() - nowNanos);
     }
 
     /** Steps down permanently and discards all pending records and replies. */

@@ -36,6 +36,10 @@ class KubernetesPageTest {
             int number = pod;
             String id = settings.get("assent-" + pod).asString();
             NodeConfig config = NodeConfigLoader.load(file, Map.of("ASSENT_NODE_ID", id));
+            assertThat(config.node().httpPort())
+                    .contains(of(manifests, "StatefulSet")
+                            .at("/spec/template/spec/containers/0/readinessProbe/httpGet/port")
+                            .asInt());
             assertThat(config.cluster().members())
                     .filteredOn(member -> member.id().equals(config.node().id()))
                     .singleElement()

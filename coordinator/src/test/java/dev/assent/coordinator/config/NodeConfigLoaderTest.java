@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.assent.protocol.coordinator.NodeId;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -201,12 +203,26 @@ class NodeConfigLoaderTest {
     @Test
     void launcherAndKubernetesVariablesAreIgnored() throws Exception {
         Map<String, String> others = Map.of(
-                "ASSENT_JVM_OPTIONS", "-Xmx2g",
-                "ASSENT_NODES", "a:1",
-                "ASSENT_SERVICE_HOST", "10.0.0.1",
-                "ASSENT_PORT", "tcp://10.0.0.1:7101",
-                "ASSENT_NODE_CLIENT_PORT", "tcp://10.0.0.1:7101",
-                "ASSENT_NODE_PORT_7101_TCP_ADDR", "10.0.0.1");
+                "ASSENT_JVM_OPTIONS",
+                "-Xmx2g",
+                "ASSENT_NODES",
+                "a:1",
+                "ASSENT_HOME",
+                "/opt/assent",
+                "ASSENT_VERSION",
+                "1.0",
+                "ASSENT_COORDINATORS",
+                "a:1",
+                "ASSENT_LOG_DIR",
+                "/var/log",
+                "ASSENT_SERVICE_HOST",
+                "10.0.0.1",
+                "ASSENT_PORT",
+                "tcp://10.0.0.1:7101",
+                "ASSENT_NODE_CLIENT_PORT",
+                "tcp://10.0.0.1:7101",
+                "ASSENT_NODE_PORT_7101_TCP_ADDR",
+                "10.0.0.1");
         assertThat(load(MINIMAL, others)).isEqualTo(load(MINIMAL));
     }
 
@@ -241,6 +257,20 @@ class NodeConfigLoaderTest {
                 .singleElement()
                 .asString()
                 .contains("larger than");
+    }
+
+    @Test
+    void duplicateIdBusyPortAndBadDirectoryAreReportedTogether() throws Exception {
+        Files.writeString(folder.resolve("data"), "not a directory");
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Path file = Files.writeString(
+                    folder.resolve("node.yaml"),
+                    MINIMAL.replace("id: n1", "id: n2").replace("7101", Integer.toString(taken.getLocalPort())));
+
+            assertThatThrownBy(() -> NodeConfigLoader.loadForStart(file, Map.of()))
+                    .isInstanceOf(InvalidConfigException.class)
+                    .hasMessageContainingAll("cluster.members[1]", "node.client-port", "node.data-directory");
+        }
     }
 
     @Test

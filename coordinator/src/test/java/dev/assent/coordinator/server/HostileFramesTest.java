@@ -69,7 +69,6 @@ class HostileFramesTest {
                 List.of(),
                 MemoryBudget.ofHeap(),
                 limits,
-                Optional.empty(),
                 Optional.empty());
         node.start();
         node.setHealthy(true);

@@ -53,7 +53,6 @@ class InboundBufferLimiterTest {
                 List.of(new CoordinatorApi(new PendingCalls(10, BUDGET_BYTES))),
                 new MemoryBudget(BUDGET_BYTES),
                 new ConnectionLimits(10, 64 << 20, LONG, LONG),
-                Optional.empty(),
                 Optional.empty());
         node.start();
         channel = connect();

@@ -47,7 +47,7 @@ public final class ProcessCluster implements Cluster {
     private final Map<Integer, ChildJvm> running = new TreeMap<>();
     private final AdminChannels channels = new AdminChannels(Duration.ofSeconds(5));
     private final Optional<TestNetwork> network;
-    /** The ports that the nodes bind: a client port and a Raft port for each node. */
+    /** The ports that the nodes bind: a client port, a Raft port and an HTTP port for each node. */
     private final List<Integer> boundPorts = new ArrayList<>();
 
     private Optional<ClusterId> id = Optional.empty();
@@ -114,12 +114,12 @@ public final class ProcessCluster implements Cluster {
     }
 
     private void addMembers(int count) {
-        List<Integer> ports = Ports.free(2 * count);
+        List<Integer> ports = Ports.free(3 * count);
         boundPorts.addAll(ports);
         for (int i = 0; i < count; i++) {
             NodeId id = new NodeId("node-" + (members.size() + 1));
             members.add(new Member(
-                    id, "127.0.0.1", advertisedPort(id, ports.get(2 * i)), advertisedPort(id, ports.get(2 * i + 1))));
+                    id, "127.0.0.1", advertisedPort(id, ports.get(3 * i)), advertisedPort(id, ports.get(3 * i + 1))));
         }
     }
 
@@ -191,8 +191,9 @@ public final class ProcessCluster implements Cluster {
             yaml.append("      raft-port: ").append(member.raftPort()).append('\n');
         }
         yaml.append("node:\n  id: ").append(members.get(node).id()).append("\n  data-directory: data\n");
-        yaml.append("  client-port: ").append(boundPorts.get(2 * node)).append('\n');
-        yaml.append("  raft-port: ").append(boundPorts.get(2 * node + 1)).append('\n');
+        yaml.append("  client-port: ").append(boundPorts.get(3 * node)).append('\n');
+        yaml.append("  raft-port: ").append(boundPorts.get(3 * node + 1)).append('\n');
+        yaml.append("  http-port: ").append(boundPorts.get(3 * node + 2)).append('\n');
         settings.forEach(line -> yaml.append(line).append('\n'));
         return yaml.toString();
     }
@@ -386,6 +387,11 @@ public final class ProcessCluster implements Cluster {
     @Override
     public String address(int node) {
         return members.get(node).clientAddress();
+    }
+
+    /** Returns the {@code host:port} at which the node serves {@code /metrics} and {@code /ready}. No proxy is involved. */
+    public String httpAddress(int node) {
+        return "127.0.0.1:" + boundPorts.get(3 * node + 2);
     }
 
     /** Returns the directory that holds the node's log file, configuration and data. */

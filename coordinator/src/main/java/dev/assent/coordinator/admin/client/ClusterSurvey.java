@@ -152,13 +152,24 @@ public record ClusterSurvey(List<NodeResponse> nodes) {
         return replicas().stream().map(ShardMember::id).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Returns the shard's members that did not answer. */
+    /** Returns the shard's members that did not answer, do not run the shard, or report a stalled disk write. */
     public List<NodeId> unreachableMembers(int shard) {
-        Set<NodeId> answered = initialized().stream().map(NodeStatus::id).collect(Collectors.toSet());
         return members(shard).stream()
                 .map(ShardMember::id)
-                .filter(id -> !answered.contains(id))
+                .filter(id -> status(id)
+                        .flatMap(node -> shard(node, shard))
+                        .filter(seen -> seen.health().stalledWrite().isEmpty())
+                        .isEmpty())
                 .toList();
+    }
+
+    /** Returns the members that, according to the shard's leader, do not respond to it or do not store new entries. */
+    public List<NodeId> stalledMembers(int shard) {
+        return leader(shard)
+                .flatMap(this::status)
+                .flatMap(node -> shard(node, shard))
+                .map(seen -> seen.health().stalledMembers())
+                .orElse(List.of());
     }
 
     /**
@@ -194,14 +205,19 @@ public record ClusterSurvey(List<NodeResponse> nodes) {
     }
 
     /**
-     * Returns how many more node failures every shard tolerates, counting the nodes that answered. Negative if a shard
+     * Returns how many more node failures every shard tolerates, counting the nodes that make progress. Negative if a shard
      * has already lost its majority.
      */
     public int spareNodes() {
         int spare = Integer.MAX_VALUE;
         for (int shard = 0; shard < shards(); shard++) {
             int members = members(shard).size();
-            int alive = members - unreachableMembers(shard).size();
+            Set<NodeId> failed = new TreeSet<>(unreachableMembers(shard));
+            members(shard).stream()
+                    .map(ShardMember::id)
+                    .filter(stalledMembers(shard)::contains)
+                    .forEach(failed::add);
+            int alive = members - failed.size();
             spare = Math.min(spare, alive - (members / 2 + 1));
         }
         return spare;

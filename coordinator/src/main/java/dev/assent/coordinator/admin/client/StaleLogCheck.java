@@ -60,7 +60,7 @@ public final class StaleLogCheck {
                     known = known.merge(
                             channels.admin(address).watermarksOf(self.node().id(), cluster));
                 } catch (StatusRuntimeException e) {
-                    LOG.info(
+                    LOG.debug(
                             "Could not fetch this node's commit watermarks from a peer: address={}, cause={}",
                             address,
                             AdminErrors.text(e));

@@ -69,9 +69,10 @@ public final class CommitWatermarks {
      *
      * @param committed an index that is committed and synced, by node and shard; lower values than the stored values
      *     are ignored
+     * @param alwaysWrite whether to write the file even if no watermark rises
      * @throws IOException if the write fails; the previous watermarks are kept
      */
-    public void raise(Map<NodeId, Map<Integer, Long>> committed) throws IOException {
+    public void raise(Map<NodeId, Map<Integer, Long>> committed, boolean alwaysWrite) throws IOException {
         Map<NodeId, Map<Integer, Long>> raised = new TreeMap<>();
         watermarks.forEach((node, logs) -> raised.put(node, new TreeMap<>(logs)));
         committed.forEach((node, logs) -> logs.forEach((shard, index) -> {
@@ -79,7 +80,7 @@ public final class CommitWatermarks {
                 raised.computeIfAbsent(node, unknown -> new TreeMap<>()).merge(shard, index, Math::max);
             }
         }));
-        if (!raised.equals(watermarks)) {
+        if (alwaysWrite || !raised.equals(watermarks)) {
             DurableFiles.replace(file, text(raised).getBytes(StandardCharsets.ISO_8859_1));
             watermarks.putAll(raised);
         }

@@ -29,7 +29,7 @@ class CommitWatermarksTest {
 
         CommitWatermarks watermarks = CommitWatermarks.read(file, SELF);
         assertThat(watermarks.watermark(SELF, 0)).isEqualTo(12);
-        watermarks.raise(Map.of(OTHER, Map.of(0, 7L)));
+        watermarks.raise(Map.of(OTHER, Map.of(0, 7L)), false);
 
         CommitWatermarks read = CommitWatermarks.read(file, SELF);
         assertThat(read.watermark(SELF, 0)).isEqualTo(12);

@@ -111,11 +111,7 @@ final class ChaosFaults {
         int node = random.nextInt(NODES);
         deployment.node(node).terminate(TIMEOUT);
         deployment.copyData(node);
-        return new Active(ChaosDeployment.nodeName(node), () -> {
-            // Wait for a leader: during an election the node cannot verify that the copy is up to date.
-            deployment.leader();
-            deployment.startNode(node, List.of());
-        });
+        return new Active(ChaosDeployment.nodeName(node), () -> deployment.startNode(node, List.of()));
     }
 
     /** Simulates a full disk, which makes the node stop itself. */

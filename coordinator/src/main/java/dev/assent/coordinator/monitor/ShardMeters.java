@@ -1,0 +1,83 @@
+package dev.assent.coordinator.monitor;
+
+import dev.assent.coordinator.observe.ShardObserver;
+import dev.assent.protocol.coordinator.Effect;
+import dev.assent.protocol.rpc.Answer;
+import dev.assent.protocol.rpc.Command;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/**
+ * Counts and times the work of the shards, on their threads. All meters are created in advance, so that counters start
+ * at 0 and a transaction needs no registry lookup. Thread-safe.
+ */
+final class ShardMeters implements ShardObserver {
+    private static final Duration[] BUCKETS = LongStream.of(
+                    100, 500, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 1_000_000, 5_000_000)
+            .mapToObj(micros -> Duration.ofNanos(micros * 1_000))
+            .toArray(Duration[]::new);
+
+    private final MeterRegistry registry;
+    private final List<OfShard> shards;
+    private final Map<Enum<?>, Counter> refusals = new HashMap<>();
+
+    private final class OfShard {
+        final Timer turn;
+
+        OfShard(int shard) {
+            turn = timer("turn", tags(shard));
+        }
+    }
+
+    ShardMeters(MeterRegistry registry, int shardCount) {
+        this.registry = registry;
+        this.shards = IntStream.range(0, shardCount).mapToObj(OfShard::new).toList();
+        Stream.<Enum<?>>concat(Stream.of(Answer.Reason.values()), Stream.of(Command.Refusal.values()))
+                .forEach(reason -> refusals.put(
+                        reason, registry.counter(NodeMonitor.PREFIX + "refusals", "reason", label(reason))));
+    }
+
+    static Tags tags(int shard) {
+        return Tags.of("shard", Integer.toString(shard));
+    }
+
+    static String label(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT);
+    }
+
+    private Timer timer(String name, Tags tags) {
+        return Timer.builder(NodeMonitor.PREFIX + name)
+                .tags(tags)
+                .serviceLevelObjectives(BUCKETS)
+                .register(registry);
+    }
+
+    @Override
+    public void effect(int shard, Effect effect, long nowNanos) {
+        Counter refusal = null;
+        if (effect instanceof Effect.Reply reply && reply.answer() instanceof Answer.Refused refused) {
+            refusal = refusals.get(refused.reason());
+        } else if (effect instanceof Effect.Send send && send.command() instanceof Command.EnlistRefused refused) {
+            refusal = refusals.get(refused.refusal());
+        }
+        if (refusal != null) {
+            refusal.increment();
+        }
+    }
+
+    @Override
+    public void turnEnded(int shard, int items, int effects, long durationNanos) {
+        shards.get(shard).turn.record(durationNanos, TimeUnit.NANOSECONDS);
+    }
+}

@@ -76,6 +76,7 @@ class ArchitectureTest {
                     "dev.assent.sdk.internal.jdbc.pool.BorrowedConnections",
                     "measures how long branches hold connections"),
             Map.entry("dev.assent.sdk.internal.context.TransactionContext", "a transaction's remaining time"),
+            Map.entry("dev.assent.sdk.internal.branch.WaitReporter", "the age of branches, and retries with jitter"),
             Map.entry("dev.assent.sdk.internal.session.NodeLink", "reconnect backoff with jitter"),
             Map.entry("dev.assent.sdk.internal.session.NodeStream", "sends heartbeats"),
             Map.entry("dev.assent.sdk.internal.concurrent.BurstExecutor", "ends workers that have been idle too long"),

@@ -100,10 +100,11 @@ public final class TransactionAbortedException extends AssentException {
                     BRANCH_MISSING,
                     CALL_UNACCOUNTED,
                     SECOND_INSTANCE,
+                    DEADLOCK,
                     LEADER_CHANGED,
                     NOT_KNOWN,
                     OVERLOADED -> true;
-            case ROLLED_BACK, ROLLBACK_ONLY, VOTED_NO, CALL_FAILED -> false;
+            case ROLLED_BACK, ROLLBACK_ONLY, VOTED_NO, CALL_FAILED, SELF_DEADLOCK -> false;
         };
     }
 
@@ -124,6 +125,8 @@ public final class TransactionAbortedException extends AssentException {
                     case LEADER_CHANGED -> "the coordinator's leader changed before the commit was decided";
                     case NOT_KNOWN -> "the coordinator did not commit it and no longer has the reason";
                     case SECOND_INSTANCE -> "two instances used the same resource";
+                    case DEADLOCK -> "it was the victim of a deadlock";
+                    case SELF_DEADLOCK -> "it waited for its own lock";
                 });
         branch.ifPresent(id -> text.append(" (branch ").append(id).append(')'));
         if (!detail.isEmpty()) {

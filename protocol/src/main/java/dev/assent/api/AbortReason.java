@@ -27,5 +27,9 @@ public enum AbortReason {
     /** The coordinator or a participant refused work of the transaction because it had reached its capacity. */
     OVERLOADED,
     /** Two participant instances used the same resource, so neither could see the other's uncommitted work. */
-    SECOND_INSTANCE
+    SECOND_INSTANCE,
+    /** The transaction was chosen as the victim of a deadlock that spans databases or services. */
+    DEADLOCK,
+    /** The transaction waited for a lock that another of its branches, or a transaction around it, held. */
+    SELF_DEADLOCK
 }

@@ -46,8 +46,15 @@ public record AbortCause(AbortReason kind, Optional<BranchId> branch, String det
         return kind == AbortReason.ROLLED_BACK && detail.startsWith(OPERATOR_PREFIX);
     }
 
-    /** Returns a copy of this cause with the given database error. */
+    /** Returns a copy with the given database error. A detected deadlock replaces a reason that only names its effect. */
     public AbortCause withError(Optional<DatabaseError> failure) {
-        return new AbortCause(kind, branch, detail, failure);
+        boolean isEffect = kind == AbortReason.VOTED_NO
+                || kind == AbortReason.ROLLED_BACK
+                || kind == AbortReason.CALL_FAILED
+                || kind == AbortReason.NOT_KNOWN;
+        AbortReason reason = failure.flatMap(DatabaseError::deadlock)
+                .filter(deadlock -> isEffect)
+                .orElse(kind);
+        return new AbortCause(reason, branch, detail, failure);
     }
 }

@@ -1,10 +1,14 @@
 package dev.assent.coordinator.session;
 
+import dev.assent.protocol.deadlock.WaitReport;
 import dev.assent.protocol.rpc.Notice;
 import dev.assent.protocol.rpc.Request;
 
 /** The result of decoding one frame from a participant instance. */
 sealed interface DecodedFrame {
+    /** A report for the deadlock detector. */
+    record WaitsFrame(WaitReport report) implements DecodedFrame {}
+
     /** A one-way participant message for a shard. */
     record NoticeFrame(int shard, Notice notice) implements DecodedFrame {}
 

@@ -101,6 +101,8 @@ final class InboundFlowControl {
                 return StreamRefusal.invalid("frame " + i + ", " + malformed.problem());
             } else if (arrival instanceof DecodedFrame.Unknown unknown) {
                 skip(unknown);
+            } else if (arrival instanceof DecodedFrame.WaitsFrame waits) {
+                context.table().report(from, waits.report(), lastReceivedNanos);
             } else if (arrival instanceof DecodedFrame.NoticeFrame notices) {
                 route(notices, notices.shard(), new Input.NoticeReceived(from, notices.notice()), byShard);
             } else if (arrival instanceof DecodedFrame.RequestFrame asked) {

@@ -89,6 +89,7 @@ final class InstanceFrameReader {
                                 xid(frame),
                                 AbortCauseCodec.fromProto(frame.toProto().getCause())));
             case OUTCOME -> requestFrame(frame, new Request.OutcomeQuery(xid(frame)));
+            case WAITS -> new DecodedFrame.WaitsFrame(DeadlockCodec.read(frame, cluster));
             default -> throw new IllegalArgumentException("participants must not send this kind of frame");
         };
     }

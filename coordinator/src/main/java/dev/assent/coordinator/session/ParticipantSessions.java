@@ -69,6 +69,8 @@ public final class ParticipantSessions implements BindableService, AutoCloseable
         });
         long everyMillis = Math.max(1, Math.min(1000, membership.sessionLease().toMillis() / 4));
         Future<?> unused = timer.scheduleWithFixedDelay(this::check, everyMillis, everyMillis, TimeUnit.MILLISECONDS);
+        Future<?> unusedToo = timer.scheduleWithFixedDelay(
+                this::detectDeadlocks, 0, DeadlockDetector.INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Returns a sender for the shard's commands. Only that shard's thread may use it. */
@@ -89,6 +91,11 @@ public final class ParticipantSessions implements BindableService, AutoCloseable
         if (!addresses.isEmpty()) {
             context.table().announceMembers(version, addresses);
         }
+    }
+
+    /** Returns the number of deadlock victims that this node has chosen since it started. */
+    public long deadlockCount() {
+        return context.table().deadlocks().victimCount();
     }
 
     /** Returns the number of connected instances. */
@@ -144,6 +151,14 @@ public final class ParticipantSessions implements BindableService, AutoCloseable
                 // An uncaught exception would silently cancel the timer, and with it the checks of all streams.
                 LOG.error("Could not check a participant stream", failed);
             }
+        }
+    }
+
+    private void detectDeadlocks() {
+        try {
+            context.table().deadlocks().detect(context.nanoClock().getAsLong());
+        } catch (RuntimeException failed) {
+            LOG.error("Could not search for deadlocks", failed);
         }
     }
 

@@ -7,6 +7,7 @@ import dev.assent.proto.wire.MessageBytes;
 import dev.assent.proto.wire.MessageWriter;
 import dev.assent.protocol.coordinator.Input;
 import dev.assent.protocol.coordinator.NodeId;
+import dev.assent.protocol.deadlock.WaitReport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -34,6 +35,8 @@ final class SessionTable {
     private final Map<String, InstanceId> names = new HashMap<>();
 
     private final PeerDirectory peers = new PeerDirectory();
+    private final DeadlockDetector deadlocks = new DeadlockDetector(streams::get);
+    private final Map<InstanceId, Input.SessionOpened> sessions = new ConcurrentHashMap<>();
     private final SortedMap<Integer, Long> leads = new TreeMap<>();
     private SortedMap<NodeId, String> members = new TreeMap<>();
     private @Nullable MessageBytes membersMessage;
@@ -51,6 +54,7 @@ final class SessionTable {
     synchronized @Nullable InstanceStream open(InstanceStream stream, Input.SessionOpened opened, String peerAddress) {
         peers.add(opened.instance(), opened.resources(), peerAddress);
         warnOfDuplicateName(opened);
+        sessions.put(opened.instance(), opened);
         InstanceStream replaced = streams.put(opened.instance().incarnation(), stream);
         offerToAll(opened);
         if (membersMessage != null) {
@@ -63,6 +67,7 @@ final class SessionTable {
     synchronized void close(InstanceStream stream, Input.SessionClosed closed) {
         if (streams.remove(closed.instance().incarnation(), stream)) {
             peers.remove(closed.instance());
+            sessions.remove(closed.instance());
             names.values().remove(closed.instance());
             offerToAll(closed);
         }
@@ -89,6 +94,19 @@ final class SessionTable {
         return streams.get(incarnation);
     }
 
+    /** Passes a wait report to the deadlock detector, unless it is about a resource that the instance does not serve. */
+    void report(InstanceId from, WaitReport report, long nowNanos) {
+        Input.SessionOpened session = sessions.get(from);
+        if (session != null
+                && report.resource().map(session.resources()::contains).orElse(true)) {
+            deadlocks.report("", from, report, nowNanos);
+        }
+    }
+
+    DeadlockDetector deadlocks() {
+        return deadlocks;
+    }
+
     /** Returns the directory of 3PC peers. */
     PeerDirectory peers() {
         return peers;
@@ -112,6 +130,9 @@ final class SessionTable {
      */
     synchronized void announceReady(int shard, long term) {
         leads.put(shard, term);
+        if (shard == DeadlockDetector.SHARD) {
+            deadlocks.lead(term);
+        }
         sendToAll(message(writer -> NodeFrameWriter.leading(writer, shard, term)));
     }
 
@@ -128,6 +149,9 @@ final class SessionTable {
 
     synchronized void announceLost(int shard) {
         leads.remove(shard);
+        if (shard == DeadlockDetector.SHARD) {
+            deadlocks.stop();
+        }
     }
 
     private static MessageBytes message(Consumer<MessageWriter> frame) {

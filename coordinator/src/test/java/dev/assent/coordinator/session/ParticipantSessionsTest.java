@@ -15,6 +15,7 @@ import dev.assent.proto.v1.InstanceMessage;
 import dev.assent.proto.v1.Leadership;
 import dev.assent.proto.v1.NodeMessage;
 import dev.assent.proto.v1.Peers;
+import dev.assent.proto.v1.Waits;
 import dev.assent.proto.v1.Welcome;
 import dev.assent.protocol.coordinator.Input;
 import dev.assent.protocol.coordinator.NodeId;
@@ -31,6 +32,7 @@ import io.grpc.Server;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -324,6 +326,45 @@ class ParticipantSessionsTest {
                     .send(TestParticipant.hello("cccccccccccc"))
                     .welcome();
         }
+    }
+
+    @Test
+    void waitsCountOnlyForAResourceThatTheInstanceServes() throws Exception {
+        node.sessions.commandSender(0).announceReady(4);
+        TestParticipant process = connected();
+        process.welcome();
+
+        process.send(selfDeadlock("foreign", 1), selfDeadlock("ledger", 1));
+
+        assertThat(process.next().getFramesList()).singleElement().satisfies(frame -> {
+            assertThat(frame.getKind()).isEqualTo(Frame.Kind.WAITS_WANTED);
+            assertThat(frame.getWaits().getResource()).isEqualTo("ledger");
+        });
+    }
+
+    @Test
+    void oversizedWaitReportClosesTheStream() throws Exception {
+        TestParticipant process = connected();
+        process.welcome();
+
+        process.send(selfDeadlock("ledger", 1_001));
+
+        assertThat(process.ended().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
+    }
+
+    private static Frame selfDeadlock(String resource, int lockCount) {
+        Waits.Branch.Builder branch = Waits.Branch.newBuilder()
+                .setTransaction(Waits.Transaction.newBuilder().setTerm(4).setSeq(resource.length()))
+                .setBranch(resource + "." + ME + ".1");
+        Waits.Lock lock = Waits.Lock.newBuilder().setWaiter("2").setBlocker("1").build();
+        return Frame.newBuilder()
+                .setKind(Frame.Kind.WAITS)
+                .setWaits(Waits.newBuilder()
+                        .setResource(resource)
+                        .addBranches(branch.setSession("1"))
+                        .addBranches(branch.setSession("2").setStatement(1))
+                        .addAllLocks(Collections.nCopies(lockCount, lock)))
+                .build();
     }
 
     private TestParticipant connected() {

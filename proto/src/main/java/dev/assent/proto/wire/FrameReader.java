@@ -99,6 +99,11 @@ public final class FrameReader {
         }
     }
 
+    /** Returns the size of the frame in bytes. */
+    public int size() {
+        return to - from;
+    }
+
     /** Returns the kind, or UNRECOGNIZED for a kind from a newer peer. */
     public Frame.Kind kind() {
         Frame.Kind known = Frame.Kind.forNumber(kind);

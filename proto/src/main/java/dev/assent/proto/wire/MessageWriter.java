@@ -8,6 +8,7 @@ import dev.assent.proto.v1.DatabaseError;
 import dev.assent.proto.v1.Electorate;
 import dev.assent.proto.v1.Frame;
 import dev.assent.proto.v1.Result;
+import dev.assent.proto.v1.Waits;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
@@ -192,6 +193,11 @@ public final class MessageWriter {
 
     public MessageWriter answer(AcceptorAnswer answer) {
         out.message(Tags.ANSWER, answer);
+        return this;
+    }
+
+    public MessageWriter waits(Waits waits) {
+        out.message(Tags.WAITS, waits);
         return this;
     }
 

@@ -40,6 +40,8 @@ final class Tags {
     static final int ELECTORATE = Frame.ELECTORATE_FIELD_NUMBER << NUMBER_SHIFT | LENGTH;
     static final int ANSWER = Frame.ANSWER_FIELD_NUMBER << NUMBER_SHIFT | LENGTH;
 
+    static final int WAITS = Frame.WAITS_FIELD_NUMBER << NUMBER_SHIFT | LENGTH;
+
     static final int SUMS_BRANCHES = CallSums.BRANCHES_FIELD_NUMBER << NUMBER_SHIFT | LENGTH;
     static final int SUMS_COMPLETE = CallSums.COMPLETE_FIELD_NUMBER << NUMBER_SHIFT | VARINT;
     static final int SUM_BRANCH = BranchCalls.BRANCH_FIELD_NUMBER << NUMBER_SHIFT | LENGTH;

@@ -168,6 +168,34 @@ final class GoldenMessages {
                                         .setTicket(ByteString.copyFromUtf8("thirty-two bytes, known to few..")))));
         put(all, branch(Frame.Kind.PROPOSE));
         put(all, branch(Frame.Kind.TERMINATE));
+        deadlockFrames(all);
+    }
+
+    private static void deadlockFrames(Map<String, Message> all) {
+        Waits.Transaction transaction = Waits.Transaction.newBuilder()
+                .setShard(7)
+                .setTerm(41)
+                .setSeq(90_071)
+                .setToken(-2)
+                .build();
+        Waits wanted = Waits.newBuilder().setResource("ledger").setRound(12).build();
+        put(
+                all,
+                frame(Frame.Kind.WAITS)
+                        .setWaits(wanted.toBuilder()
+                                .addBranches(Waits.Branch.newBuilder()
+                                        .setTransaction(transaction)
+                                        .setBranch(BRANCH)
+                                        .setSession("311")
+                                        .setAgeMillis(800)
+                                        .setStatement(3))
+                                .addLocks(
+                                        Waits.Lock.newBuilder().setWaiter("311").setBlocker("312"))
+                                .addNested(Waits.Nested.newBuilder()
+                                        .setOuter(transaction)
+                                        .setInner(transaction.toBuilder().setSeq(90_072)))));
+        put(all, frame(Frame.Kind.WAITS_WANTED).setWaits(wanted));
+        put(all, branch(Frame.Kind.DEADLOCK).setRequest(3).setCode(1).setDetail("a waits in ledger for a"));
     }
 
     private static void put(Map<String, Message> all, Frame.Builder frame) {

@@ -1,6 +1,7 @@
 package dev.assent.protocol.branch;
 
 import dev.assent.api.AbortReason;
+import dev.assent.protocol.DatabaseError;
 import dev.assent.protocol.Vote;
 import dev.assent.protocol.branch.BranchState.Active;
 import dev.assent.protocol.branch.BranchState.AwaitingCalls;
@@ -88,7 +89,12 @@ final class BeforeVoteSteps {
         TwoPhaseBranch marked = branch.with(branch.attributes().markedRollbackOnly(vote));
         // A Preparing branch continues: the prepare may have succeeded, and being durably prepared is the vote, whether
         // or not it was sent. No call has used the branch since it was closed.
-        return marked.state() instanceof AwaitingCalls ? voteNo(marked, vote) : marked.emit();
+        boolean isDue = marked.state() instanceof AwaitingCalls;
+        // Other transactions wait for the locks of a deadlock victim, and its statement may ignore the cancellation.
+        boolean isVictim = marked.state() instanceof Active
+                && marked.attributes().isAcknowledged()
+                && vote.error().flatMap(DatabaseError::deadlock).isPresent();
+        return isDue || isVictim ? voteNo(marked, vote) : marked.emit();
     }
 
     private static BranchStep onCommand(TwoPhaseBranch branch, Command command, BranchStepContext context) {

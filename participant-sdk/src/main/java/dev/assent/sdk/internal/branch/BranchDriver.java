@@ -12,6 +12,7 @@ import dev.assent.protocol.branch.BranchRef;
 import dev.assent.protocol.branch.FenceState;
 import dev.assent.protocol.branch.TccInput;
 import dev.assent.protocol.branch.UnresolvedBranch;
+import dev.assent.protocol.deadlock.DeadlockMessage;
 import dev.assent.protocol.fault.FaultContext;
 import dev.assent.protocol.fault.FaultPoint;
 import dev.assent.protocol.rpc.BranchMessage;
@@ -24,14 +25,15 @@ import dev.assent.sdk.internal.concurrent.CoreDriver;
 import dev.assent.sdk.internal.concurrent.KeyedExecutor;
 import dev.assent.sdk.internal.concurrent.StackReserve;
 import dev.assent.sdk.internal.concurrent.Timers;
-import dev.assent.sdk.internal.fault.FaultHook;
 import dev.assent.sdk.internal.fault.FaultHook.Verdict;
-import dev.assent.sdk.spi.TransactionObserver;
+import dev.assent.sdk.internal.fault.FaultHook;
 import dev.assent.sdk.spi.TransactionObserver.BranchVote;
+import dev.assent.sdk.spi.TransactionObserver;
 import dev.assent.sdk.spi.resource.Resource;
 import dev.assent.sdk.spi.resource.ResourceBranch;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +76,7 @@ public final class BranchDriver {
     private final Supplier<List<UnresolvedBranch>> unresolved;
 
     private final BranchRegistry branches = new BranchRegistry();
+    private final Map<ResourceName, ResourceWaits> waits = new HashMap<>();
     private final AtomicLong nextNumber = new AtomicLong();
     private final Map<BranchId, Verdict> enlistFates = new ConcurrentHashMap<>();
     private volatile boolean isStopping;
@@ -121,6 +125,11 @@ public final class BranchDriver {
                 new BranchSteps(byName, dependencies.tcc, dependencies.prepareTimeout, dependencies.faults, throttle);
         this.driver = new CoreDriver<>("BranchCore", core, new BranchInput.Tick(), this::execute, clocks);
         this.workers = new BranchWorkers(dependencies, steps, branches, driver, enlistFates::remove);
+        byName.forEach((name, resource) -> {
+            if (resource instanceof LockHolder.Database database) {
+                waits.put(name, new ResourceWaits(name, database, dependencies.link));
+            }
+        });
     }
 
     /** Starts the driver, including the recovery of branches from before a restart. */
@@ -139,6 +148,7 @@ public final class BranchDriver {
      */
     public CompletableFuture<Void> abandon() {
         isAbandoned = true;
+        stopReportingWaits();
         driver.stop();
         CompletableFuture<Void> idle = new CompletableFuture<>();
         driver.runAfterPendingInputs(() -> idle.complete(null));
@@ -169,6 +179,30 @@ public final class BranchDriver {
         return command instanceof Command.AbortBranch
                 || (command instanceof Command.EnlistRefused refused && refused.refusal() == Command.Refusal.ABORTED)
                 || (command instanceof Command.BranchAnswer answer && answer.verdict() == Command.Verdict.ABORT);
+    }
+
+    /**
+     * Includes a branch or a Try in deadlock detection.
+     *
+     * @param token the transaction's join token
+     * @param holder returns the local transaction, or null while there is none
+     * @param onVictim receives the vote of a victim before its statement returns; must not block
+     * @return the action that ends the watch
+     */
+    public Runnable watchLocks(
+            BranchRef ref, long token, Supplier<@Nullable LockHolder> holder, Consumer<Vote.No> onVictim) {
+        ResourceWaits ofResource = waits.get(ref.branch().resource());
+        return ofResource == null ? () -> {} : ofResource.watch(ref, token, holder, onVictim);
+    }
+
+    /** Delivers a message from the deadlock detector. */
+    public void onDeadlockMessage(DeadlockMessage message) {
+        message.resource().map(waits::get).ifPresent(ofResource -> ofResource.on(message));
+    }
+
+    /** Stops the reports to the deadlock detector permanently. */
+    public void stopReportingWaits() {
+        waits.values().forEach(ResourceWaits::close);
     }
 
     /** Delivers an event of a TCC branch. */
@@ -207,6 +241,9 @@ public final class BranchDriver {
         LocalBranch branch = new LocalBranch(new BranchRef(xid, id), open, this);
         try {
             planEnlistment(branch.ref());
+            if (open instanceof LockHolder holder) {
+                branch.onCompletion(watchLocks(branch.ref(), 0, () -> holder, branch::markRollbackOnly), false);
+            }
             branches.add(branch);
             if (isAbandoned) {
                 // Checked after the add: either this thread sees the flag, or abandon() sees the branch.

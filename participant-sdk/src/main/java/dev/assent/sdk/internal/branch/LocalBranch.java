@@ -1,6 +1,8 @@
 package dev.assent.sdk.internal.branch;
 
 import dev.assent.api.BranchId;
+import dev.assent.api.RollbackReason;
+import dev.assent.protocol.DatabaseError;
 import dev.assent.protocol.Vote;
 import dev.assent.protocol.branch.BranchRef;
 import dev.assent.protocol.rpc.Command;
@@ -34,6 +36,7 @@ public final class LocalBranch {
     private volatile boolean mayBePrepared;
     private volatile boolean isPrepared;
     private volatile boolean isAborted;
+    private volatile @Nullable RollbackReason deadlock;
 
     LocalBranch(BranchRef ref, ResourceBranch resourceBranch, BranchDriver driver) {
         this.ref = ref;
@@ -230,7 +233,22 @@ public final class LocalBranch {
 
     /** Marks the branch rollback-only with the vote that it will cast. The first vote is kept. */
     public void markRollbackOnly(Vote.No vote) {
+        if (deadlock == null) {
+            deadlock = deadlockIn(vote).orElse(null);
+        }
         driver.markRollbackOnly(id(), vote);
+    }
+
+    /** Returns the reason behind the vote of a deadlock victim, or empty for any other vote. */
+    public static Optional<RollbackReason> deadlockIn(Vote.No vote) {
+        return vote.error()
+                .flatMap(DatabaseError::deadlock)
+                .map(RollbackReason.of(RollbackReason.Kind.BRANCH_FAILED, vote.reason())::withAbortReason);
+    }
+
+    /** Returns the reason if a statement of this branch was chosen as a deadlock victim, or empty. */
+    public Optional<RollbackReason> deadlock() {
+        return Optional.ofNullable(deadlock);
     }
 
     void close(String state) {

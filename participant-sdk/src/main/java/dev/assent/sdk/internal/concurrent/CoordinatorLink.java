@@ -1,5 +1,6 @@
 package dev.assent.sdk.internal.concurrent;
 
+import dev.assent.protocol.deadlock.WaitReport;
 import dev.assent.protocol.rpc.Notice;
 import dev.assent.protocol.rpc.Request;
 
@@ -17,4 +18,7 @@ public interface CoordinatorLink {
 
     /** Sends a request to the leader of the shard. The response carries the same number. */
     void request(int shard, long number, Request request);
+
+    /** Sends a report to the deadlock detector. Default: drops it. */
+    default void report(WaitReport report) {}
 }

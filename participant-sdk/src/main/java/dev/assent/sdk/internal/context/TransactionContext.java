@@ -264,7 +264,10 @@ public final class TransactionContext {
      */
     public Optional<RollbackReason> specificReason() {
         Predicate<RollbackReason> isSpecific = it -> it.abortReason() != AbortReason.CALL_FAILED;
-        return rollbackOnlyReason().filter(isSpecific).or(() -> used.refused().filter(isSpecific));
+        return rollbackOnlyReason()
+                .filter(isSpecific)
+                .or(() -> used.refused().filter(isSpecific))
+                .or(used::deadlock);
     }
 
     /** Returns the database error that a callee reported, if its failed call is the rollback-only reason. */

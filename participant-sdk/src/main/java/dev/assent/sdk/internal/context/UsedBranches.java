@@ -188,6 +188,11 @@ final class UsedBranches {
                 .findFirst();
     }
 
+    /** Returns the reason if a branch was chosen as a deadlock victim, or empty. */
+    Optional<RollbackReason> deadlock() {
+        return all().stream().flatMap(branch -> branch.deadlock().stream()).findFirst();
+    }
+
     private static RollbackReason branchFailed(String detail, Optional<Command.Refusal> refusal) {
         RollbackReason reason = RollbackReason.of(Kind.BRANCH_FAILED, detail);
         return refusal.map(why -> reason.withAbortReason(why.abortReason())).orElse(reason);

@@ -7,6 +7,8 @@ import dev.assent.api.ResourceName;
 import dev.assent.api.TransactionId;
 import dev.assent.protocol.DatabaseError;
 import dev.assent.protocol.branch.BranchRef;
+import dev.assent.protocol.deadlock.LockWait;
+import dev.assent.sdk.internal.branch.LockHolder;
 import dev.assent.sdk.internal.jdbc.connection.ConnectionSettings;
 import dev.assent.sdk.internal.jdbc.connection.JdbcBranch;
 import dev.assent.sdk.internal.jdbc.connection.ReadOnlyPolicy;
@@ -52,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * of the pool while the branch is prepared. Phase two of other branches, recovery and the deletion of commit markers
  * use the SDK's internal connections and never wait for the application's pool.
  */
-public final class JdbcResource implements Resource, AutoCloseable {
+public final class JdbcResource implements Resource, LockHolder.Database, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(JdbcResource.class);
 
     private static final int MARKERS_PER_PAGE = 256;
@@ -411,6 +413,11 @@ public final class JdbcResource implements Resource, AutoCloseable {
         if (branch.isBroken()) {
             throw new SQLException("Branch " + branch.ref() + " could not be restarted after its work was undone.");
         }
+    }
+
+    @Override
+    public Optional<List<LockWait>> lockWaits() throws SQLException {
+        return internal.with(dialect::lockWaits);
     }
 
     // ---- prepared branches ----

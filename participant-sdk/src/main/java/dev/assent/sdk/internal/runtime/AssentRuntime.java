@@ -8,6 +8,7 @@ import dev.assent.protocol.branch.BranchCore;
 import dev.assent.protocol.branch.BranchRef;
 import dev.assent.protocol.branch.BranchSettings;
 import dev.assent.protocol.branch.UnresolvedBranch;
+import dev.assent.protocol.deadlock.WaitReport;
 import dev.assent.protocol.initiator.InitiatorCore;
 import dev.assent.protocol.initiator.InitiatorSettings;
 import dev.assent.protocol.rpc.Notice;
@@ -552,6 +553,14 @@ public final class AssentRuntime implements Assent {
             ClusterConnector.Connection open = connection;
             if (open != null && sender.equals(instance)) {
                 open.request(shard, number, request);
+            }
+        }
+
+        @Override
+        public void report(WaitReport report) {
+            ClusterConnector.Connection open = connection;
+            if (open != null && sender.equals(instance)) {
+                open.report(report);
             }
         }
     }

@@ -1,5 +1,6 @@
 package dev.assent.sdk.internal.runtime;
 
+import dev.assent.protocol.deadlock.WaitReport;
 import dev.assent.protocol.rpc.Notice;
 import dev.assent.protocol.rpc.Request;
 import dev.assent.sdk.internal.concurrent.CoordinatorLink;
@@ -51,6 +52,11 @@ public interface ClusterConnector {
             @Override
             public void request(int shard, long number, Request request) {
                 sessions.request(shard, number, request);
+            }
+
+            @Override
+            public void report(WaitReport report) {
+                sessions.report(report);
             }
 
             @Override

@@ -5,6 +5,7 @@ import dev.assent.api.ClusterId;
 import dev.assent.api.ResourceName;
 import dev.assent.protocol.branch.BranchRef;
 import dev.assent.protocol.branch.UnresolvedBranch;
+import dev.assent.protocol.deadlock.LockWait;
 import dev.assent.sdk.internal.concurrent.MonotonicClock;
 import dev.assent.sdk.internal.context.BranchConnectionProvider;
 import dev.assent.sdk.internal.context.NonTransactionalWriteGuard;
@@ -154,6 +155,10 @@ final class ResourceRegistry implements AutoCloseable {
                     + "' must pass the production checks despite development(true), because"
                     + " threePhaseCommit(…) is set and other participants rely on its durability.");
         }
+        if (found.isEmpty()) {
+            checkLockWaits(resource);
+        }
+
         if (found.isEmpty() && acceptors.isPresent()) {
             setUpAcceptors(name, acceptors.get(), false, problems);
         }
@@ -163,6 +168,18 @@ final class ResourceRegistry implements AutoCloseable {
             } catch (SQLException e) {
                 problems.add("Could not list the in-doubt branches of resource '" + name + "': " + e.getMessage());
             }
+        }
+    }
+
+    private static void checkLockWaits(JdbcResource resource) {
+        try {
+            Optional<List<LockWait>> unused = resource.lockWaits();
+        } catch (SQLException e) {
+            LOG.warn(
+                    "Cannot read lock waits, so only timeouts end deadlocks across databases: resource={}, cause={}."
+                            + " On MariaDB and MySQL, grant PROCESS; on MySQL, also SELECT on performance_schema.",
+                    resource.name(),
+                    e.getMessage());
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.assent.sdk.internal.runtime;
 
 import dev.assent.api.ClusterId;
+import dev.assent.protocol.deadlock.DeadlockMessage;
 import dev.assent.protocol.fault.FaultPoint;
 import dev.assent.protocol.rpc.Answer;
 import dev.assent.protocol.rpc.Command;
@@ -160,6 +161,7 @@ public final class SessionDispatcher implements SessionListener {
     void close() {
         isClosed = true;
         ifKnown().ifPresent(current -> current.initiator().close());
+        ifKnown().flatMap(Drivers::branches).ifPresent(BranchDriver::stopReportingWaits);
     }
 
     /** Stops all drivers after a core has failed. The future completes when their database steps have ended. */
@@ -232,6 +234,18 @@ public final class SessionDispatcher implements SessionListener {
     @Override
     public void answerReceived(long number, Answer answer) {
         driversIfOpen().ifPresent(current -> current.initiator().onAnswer(number, answer));
+    }
+
+    @Override
+    public void deadlockMessageReceived(DeadlockMessage message) {
+        driversIfOpen().ifPresent(current -> {
+            if (message instanceof DeadlockMessage.ReportWanted wanted
+                    && wanted.resource().isEmpty()) {
+                current.initiator().nestedWaits().onReportWanted(wanted.round());
+            } else {
+                current.branches().ifPresent(branches -> branches.onDeadlockMessage(message));
+            }
+        });
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.assent.sdk.internal.session;
 
+import dev.assent.protocol.deadlock.WaitReport;
 import dev.assent.protocol.rpc.Notice;
 import dev.assent.protocol.rpc.Request;
 import java.util.ArrayList;
@@ -92,6 +93,14 @@ public final class ClusterSession implements AutoCloseable {
         NodeStream leader = cluster.leader(shard);
         if (leader != null && !isClosed.get()) {
             leader.enqueueRequest(number, request);
+        }
+    }
+
+    /** Sends a report to the leader of shard 0, which detects deadlocks, or drops it if no leader is known. Never blocks. */
+    public void report(WaitReport report) {
+        NodeStream leader = cluster.leader(0);
+        if (leader != null && !isClosed.get()) {
+            leader.enqueue(report);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.assent.sdk.internal.session;
 
+import dev.assent.protocol.deadlock.DeadlockMessage;
 import dev.assent.protocol.rpc.Answer;
 import dev.assent.protocol.rpc.Command;
 import java.util.SortedMap;
@@ -11,6 +12,9 @@ sealed interface NodeFrame {
 
     /** A command or an answer for a branch. */
     record CommandFrame(int shard, Command command) implements NodeFrame {}
+
+    /** A message from the deadlock detector. */
+    record DeadlockFrame(DeadlockMessage message) implements NodeFrame {}
 
     /** The response to a request. */
     record AnswerFrame(long number, Answer answer) implements NodeFrame {}

@@ -2,17 +2,20 @@ package dev.assent.sdk.internal.session;
 
 import dev.assent.api.BranchId;
 import dev.assent.api.ClusterId;
+import dev.assent.api.ResourceName;
 import dev.assent.api.TransactionId;
 import dev.assent.proto.v1.Frame;
 import dev.assent.proto.v1.RefusalCode;
 import dev.assent.proto.v1.Result;
 import dev.assent.proto.v1.RowVerdictCode;
 import dev.assent.proto.v1.VerdictCode;
+import dev.assent.proto.v1.Waits;
 import dev.assent.proto.wire.FrameReader;
 import dev.assent.proto.wire.TextReader;
 import dev.assent.protocol.BranchIdReader;
 import dev.assent.protocol.CallCounts;
 import dev.assent.protocol.Decision;
+import dev.assent.protocol.deadlock.DeadlockMessage;
 import dev.assent.protocol.rpc.Answer;
 import dev.assent.protocol.rpc.Command;
 import dev.assent.protocol.rpc.IdRange;
@@ -20,6 +23,7 @@ import dev.assent.protocol.threephase.AcceptorInput;
 import dev.assent.protocol.threephase.Proposal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -79,8 +83,23 @@ final class NodeFrameReader {
             case RESULT -> answerFrame(frame, result(frame.result()));
             case REFUSED -> answerFrame(frame, refused(frame.toProto()));
             case MEMBERS -> members(frame.toProto());
+            case WAITS_WANTED -> reportWanted(frame.toProto().getWaits());
+            case DEADLOCK ->
+                new NodeFrame.DeadlockFrame(new DeadlockMessage.Victim(
+                        xid(frame),
+                        branch(frame),
+                        frame.request(),
+                        frame.code() == 1,
+                        frame.toProto().getDetail()));
             default -> throw new IllegalArgumentException("kind is not one that a node sends");
         };
+    }
+
+    private static NodeFrame reportWanted(Waits wanted) {
+        Optional<ResourceName> resource = Optional.of(wanted.getResource())
+                .filter(name -> !name.isEmpty())
+                .map(ResourceName::new);
+        return new NodeFrame.DeadlockFrame(new DeadlockMessage.ReportWanted(resource, wanted.getRound()));
     }
 
     /** Parses a member list. This process dials these addresses, so their number and form are checked. */

@@ -217,6 +217,8 @@ final class NodeLink {
                 context.listener().commandReceived(received.shard(), received.command());
             } else if (frame instanceof NodeFrame.AnswerFrame answered) {
                 context.listener().answerReceived(answered.number(), answered.answer());
+            } else if (frame instanceof NodeFrame.DeadlockFrame received) {
+                context.listener().deadlockMessageReceived(received.message());
             } else if (frame instanceof NodeFrame.Members members) {
                 context.owner().membersReceived(members.version(), members.addresses());
             } else if (frame instanceof NodeFrame.Unknown unknown) {

@@ -6,6 +6,7 @@ import dev.assent.proto.v1.Welcome;
 import dev.assent.proto.wire.ConnectMethod;
 import dev.assent.proto.wire.MessageBytes;
 import dev.assent.proto.wire.MessageReader;
+import dev.assent.protocol.deadlock.WaitReport;
 import dev.assent.protocol.rpc.Notice;
 import dev.assent.protocol.rpc.Request;
 import dev.assent.sdk.internal.concurrent.Burst;
@@ -72,6 +73,11 @@ final class NodeStream implements ClientResponseObserver<MessageBytes, MessageBy
     /** Adds a one-way message for the shard to the next batch. Callable from any thread. */
     void enqueue(int shard, Notice notice) {
         added(outbox.add(shard, notice));
+    }
+
+    /** Adds a wait report to the next batch. Callable from any thread. */
+    void enqueue(WaitReport report) {
+        added(outbox.add(report));
     }
 
     /**

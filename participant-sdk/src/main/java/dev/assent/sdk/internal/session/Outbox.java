@@ -2,6 +2,7 @@ package dev.assent.sdk.internal.session;
 
 import dev.assent.proto.wire.MessageBytes;
 import dev.assent.proto.wire.MessageWriter;
+import dev.assent.protocol.deadlock.WaitReport;
 import dev.assent.protocol.rpc.Notice;
 import dev.assent.protocol.rpc.Request;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,12 @@ final class Outbox {
      */
     synchronized boolean add(long number, Request request) {
         InstanceFrameWriter.request(waiting, number, request);
+        return mustFlush();
+    }
+
+    /** Queues a wait report. Returns true if the caller must schedule a flush because none is pending. */
+    synchronized boolean add(WaitReport report) {
+        WaitsCodec.write(waiting, report);
         return mustFlush();
     }
 

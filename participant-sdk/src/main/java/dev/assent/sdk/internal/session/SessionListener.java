@@ -1,6 +1,7 @@
 package dev.assent.sdk.internal.session;
 
 import dev.assent.api.ClusterId;
+import dev.assent.protocol.deadlock.DeadlockMessage;
 import dev.assent.protocol.rpc.Answer;
 import dev.assent.protocol.rpc.Command;
 import io.grpc.Channel;
@@ -33,6 +34,9 @@ public interface SessionListener {
 
     /** Called with the response to the request with this number. It may be duplicated. */
     void answerReceived(long number, Answer answer);
+
+    /** Called with a message from the deadlock detector. */
+    default void deadlockMessageReceived(DeadlockMessage message) {}
 
     /**
      * Called after all frames of a message were delivered. The listener runs the callback, on any thread, once it has

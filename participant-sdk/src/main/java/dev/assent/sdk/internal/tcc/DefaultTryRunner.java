@@ -7,6 +7,7 @@ import dev.assent.protocol.AbortCause;
 import dev.assent.protocol.branch.BranchRef;
 import dev.assent.protocol.branch.TccEffect.TryEnded;
 import dev.assent.sdk.internal.branch.BranchDriver;
+import dev.assent.sdk.internal.branch.LocalBranch;
 import dev.assent.sdk.internal.concurrent.StackReserve;
 import dev.assent.sdk.internal.context.BranchConnectionProvider;
 import dev.assent.sdk.internal.context.TccInvocation;
@@ -42,12 +43,19 @@ public final class DefaultTryRunner implements TryRunner {
         TrackedTry tracked = txContext.tryStarted(resource, call.operation().name(), call.arguments(), call.key());
         BranchRef ref = new BranchRef(txContext.xid(), tracked.branch());
         TryExecution<X> running = new TryExecution<>(ref, call, work, tracked, tcc, txContext.remaining());
+
+        Runnable endWatch = core.watchLocks(
+                ref,
+                0,
+                running::lockHolder,
+                vote -> LocalBranch.deadlockIn(vote).ifPresent(txContext.calls()::markRollbackOnly));
         try {
             return handleResult(running, tracked, execute(running, core, tcc));
         } catch (RuntimeException | Error e) {
             tracked.failed(AbortReason.CALL_FAILED, e.toString());
             throw e;
         } finally {
+            endWatch.run();
             if (running.isCommittedExternally()) {
                 txContext.onCommittedExternally(ref.branch());
                 core.onCommittedExternally(ref);

@@ -9,6 +9,7 @@ import dev.assent.protocol.branch.TccEffect;
 import dev.assent.protocol.branch.TccInput;
 import dev.assent.protocol.branch.TccInput.Remedy;
 import dev.assent.protocol.fault.FaultPoint;
+import dev.assent.sdk.internal.branch.LockHolder;
 import dev.assent.sdk.internal.concurrent.OverloadedException;
 import dev.assent.sdk.internal.context.TccInvocation;
 import dev.assent.sdk.internal.context.TrackedTry;
@@ -123,6 +124,13 @@ final class TryExecution<X extends Exception> {
 
     void ended() {
         ended.countDown();
+    }
+
+    /** Returns the open local transaction, or null. */
+    @Nullable
+    LockHolder lockHolder() {
+        FencedTransaction present = open;
+        return present == null ? null : present.branch();
     }
 
     /** Rolls back the open local transaction, whatever the Try's thread is doing. */
@@ -412,8 +420,10 @@ final class TryExecution<X extends Exception> {
         if (isCommittedExternally()) {
             return Remedy.NONE;
         }
-        boolean isTransient =
-                DatabaseErrors.of(e).filter(error -> error.isTransient()).isPresent();
+        // A deadlock across databases would recur, because the transaction keeps its other locks.
+        boolean isTransient = DatabaseErrors.of(e)
+                .filter(error -> error.isTransient() && error.deadlock().isEmpty())
+                .isPresent();
         // Repeating a refused Try would keep the thread that the refusal is meant to free.
         if (isTransient
                 && !OverloadedException.isBehind(e)

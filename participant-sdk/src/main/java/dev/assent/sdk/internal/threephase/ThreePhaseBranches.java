@@ -3,6 +3,7 @@ package dev.assent.sdk.internal.threephase;
 import dev.assent.api.ResourceName;
 import dev.assent.protocol.Vote;
 import dev.assent.protocol.branch.BranchRef;
+import dev.assent.protocol.deadlock.WaitReport;
 import dev.assent.protocol.rpc.BranchReport;
 import dev.assent.protocol.rpc.Notice;
 import dev.assent.protocol.rpc.Request;
@@ -92,6 +93,11 @@ public final class ThreePhaseBranches implements CoordinatorLink {
             reported(reported);
         }
         return link.send(shard, notice);
+    }
+
+    @Override
+    public void report(WaitReport report) {
+        link.report(report);
     }
 
     @Override

@@ -43,6 +43,7 @@ public final class InitiatorDriver {
 
     private final CoordinatorLink link;
     private final FaultHook faults;
+    private final NestedWaits nestedWaits;
     private final CoreDriver<InitiatorInput, InitiatorEffect> driver;
     private final CoreDriver<InitiatorInput, InitiatorEffect> watcher;
     private final Map<TransactionId, CompletableFuture<Answer>> watched = new ConcurrentHashMap<>();
@@ -71,6 +72,7 @@ public final class InitiatorDriver {
             FaultHook faults,
             CoreDriver.Clocks clocks) {
         this.link = link;
+        this.nestedWaits = new NestedWaits(link);
         this.faults = faults;
         this.driver = new CoreDriver<>("InitiatorCore", core, new InitiatorInput.Tick(), this::execute, clocks);
         CompletionWatcher watches = new CompletionWatcher();
@@ -85,6 +87,11 @@ public final class InitiatorDriver {
     /** Returns the link through which this driver sends requests. */
     public CoordinatorLink link() {
         return link;
+    }
+
+    /** Returns the reporter of nested transactions, for deadlock detection. */
+    public NestedWaits nestedWaits() {
+        return nestedWaits;
     }
 
     /** Starts the core, which then leases transaction IDs. */
@@ -248,6 +255,7 @@ public final class InitiatorDriver {
     /** Cancels the waits for commit and rollback answers, because no more answers will arrive. */
     public void close() {
         isClosed = true;
+        nestedWaits.close();
         if (hasWaitingCallbacks()) {
             LOG.warn(
                     "Closed before some transactions completed, so their callbacks do not run: count={}",

@@ -165,7 +165,12 @@ public final class TransactionEngine {
     private DefaultGlobalTransaction beginAndWait(TransactionOptions options, boolean isManaged) {
         CompletableFuture<DefaultGlobalTransaction> begun = begin(options, isManaged);
         try {
-            return TransactionCompleter.await(begun);
+            DefaultGlobalTransaction transaction = TransactionCompleter.await(begun);
+            TransactionContext.currentOpen()
+                    .ifPresent(outer -> initiators
+                            .ifKnown()
+                            .ifPresent(driver -> driver.nestedWaits().watch(outer, transaction.scope())));
+            return transaction;
         } catch (TransactionAbortedException refused) {
             // The timer thread created the exception.
             throw (TransactionAbortedException) refused.fillInStackTrace();

@@ -1,8 +1,10 @@
 package dev.assent.sdk.spi.dialect;
 
+import dev.assent.protocol.deadlock.LockWait;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -99,5 +101,22 @@ public interface SessionDialect {
      */
     default Optional<String> pooledSession(Connection internal) throws SQLException {
         return Optional.empty();
+    }
+
+    /**
+     * Returns the database's ID of the connection's session, as {@link #lockWaits} reports it. Called before each branch begins, so
+     * it should need no round trip. Default: an empty string, which excludes the branch from deadlock detection.
+     */
+    default String sessionId(Connection branchConnection) throws SQLException {
+        return "";
+    }
+
+    /**
+     * Lists the sessions that wait for a lock, for the detection of deadlocks across databases. Default: none.
+     *
+     * @return empty if the database has only outdated information now; the SDK asks again shortly
+     */
+    default Optional<List<LockWait>> lockWaits(Connection internal) throws SQLException {
+        return Optional.of(List.of());
     }
 }

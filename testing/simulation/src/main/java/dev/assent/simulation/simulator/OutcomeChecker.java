@@ -101,6 +101,9 @@ final class OutcomeChecker {
             case ROLLED_BACK, ROLLBACK_ONLY, OVERLOADED, NOT_KNOWN, BRANCH_MISSING -> {
                 // These reasons are common and need no coverage goal.
             }
+            case DEADLOCK, SELF_DEADLOCK -> {
+                // Deadlock detection has its own simulation.
+            }
         }
     }
 }

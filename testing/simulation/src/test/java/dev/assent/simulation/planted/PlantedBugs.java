@@ -20,13 +20,22 @@ final class PlantedBugs {
      * with the patched cores, so only JDK types can cross the boundary.
      */
     static final Map<String, String> TOOLS = Map.of(
-            "simulator", "dev.assent.simulation.planted.SimulatorTool",
-            "simulator, twice", "dev.assent.simulation.planted.DeterminismTool",
-            "explorer", "dev.assent.simulation.explorer.twophase.TwoPhaseExplorerTool",
-            "explorer, unreachable", "dev.assent.simulation.explorer.twophase.UnreachableCodeTool",
-            "simulator, tcc", "dev.assent.simulation.simulator.tcc.TccSimulatorTool",
-            "explorer, 3pc", "dev.assent.simulation.explorer.threephase.ThreePhaseExplorerTool",
-            "explorer, tcc", "dev.assent.simulation.explorer.tcc.TccExplorerTool");
+            "simulator",
+            "dev.assent.simulation.planted.SimulatorTool",
+            "simulator, twice",
+            "dev.assent.simulation.planted.DeterminismTool",
+            "explorer",
+            "dev.assent.simulation.explorer.twophase.TwoPhaseExplorerTool",
+            "explorer, unreachable",
+            "dev.assent.simulation.explorer.twophase.UnreachableCodeTool",
+            "simulator, tcc",
+            "dev.assent.simulation.simulator.tcc.TccSimulatorTool",
+            "simulator, deadlock",
+            "dev.assent.simulation.simulator.deadlock.DeadlockSimulatorTool",
+            "explorer, 3pc",
+            "dev.assent.simulation.explorer.threephase.ThreePhaseExplorerTool",
+            "explorer, tcc",
+            "dev.assent.simulation.explorer.tcc.TccExplorerTool");
 
     private PlantedBugs() {}
 

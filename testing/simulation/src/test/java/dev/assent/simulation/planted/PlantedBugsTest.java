@@ -46,6 +46,7 @@ class PlantedBugsTest {
 
             - **simulator**: `./assent simulate`.
             - **simulator, tcc**: `./assent simulate --reservations`.
+            - **simulator, deadlock**: `DeadlockSimulationTest`.
             - **simulator, twice**: runs each seed twice and compares the runs.
             - **explorer**: `./assent explore` for two-phase commit.
             - **explorer, 3pc** and **explorer, tcc**: `./assent explore` with that `--protocol`.

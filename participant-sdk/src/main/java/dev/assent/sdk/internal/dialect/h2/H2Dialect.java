@@ -1,6 +1,7 @@
 package dev.assent.sdk.internal.dialect.h2;
 
 import dev.assent.protocol.branch.BranchRef;
+import dev.assent.protocol.deadlock.LockWait;
 import dev.assent.sdk.internal.jdbc.sql.CommitMarkerTable;
 import dev.assent.sdk.internal.jdbc.sql.DdlScripts;
 import dev.assent.sdk.internal.jdbc.sql.SqlLexicon;
@@ -368,5 +369,15 @@ public final class H2Dialect implements Dialect {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             statement.execute();
         }
+    }
+
+    @Override
+    public String sessionId(Connection branchConnection) throws SQLException {
+        return H2LockWaits.sessionId(branchConnection);
+    }
+
+    @Override
+    public Optional<List<LockWait>> lockWaits(Connection internal) throws SQLException {
+        return Optional.of(H2LockWaits.read(internal));
     }
 }

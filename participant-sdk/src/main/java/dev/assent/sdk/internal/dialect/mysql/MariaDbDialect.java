@@ -1,11 +1,13 @@
 package dev.assent.sdk.internal.dialect.mysql;
 
+import dev.assent.protocol.deadlock.LockWait;
 import dev.assent.sdk.spi.dialect.StartupProblem;
 import dev.assent.sdk.spi.dialect.TransactionWatch;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Optional;
 
 /** The dialect for MariaDB, through the MariaDB or the MySQL driver. */
@@ -49,5 +51,10 @@ public final class MariaDbDialect extends MySqlXaDialect {
                         "Before 10.5, MariaDB rolls back a prepared branch when its connection ends, so a vote would"
                                 + " be lost.",
                         "Use MariaDB 10.5 or later. Assent is tested with 11.4."));
+    }
+
+    @Override
+    public Optional<List<LockWait>> lockWaits(Connection internal) throws SQLException {
+        return InnoDbLockWaits.read(internal, InnoDbLockWaits.MARIADB);
     }
 }

@@ -1,9 +1,11 @@
 package dev.assent.sdk.internal.dialect.mysql;
 
+import dev.assent.protocol.deadlock.LockWait;
 import dev.assent.sdk.spi.dialect.StartupProblem;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Optional;
 
 /** The dialect for MySQL, through the MySQL or the MariaDB driver. */
@@ -43,5 +45,10 @@ public final class MySqlDialect extends MySqlXaDialect {
                         "Before 5.7.7, MySQL rolls back a prepared branch when its connection ends, so a vote would be"
                                 + " lost.",
                         "Use MySQL 8.0 or later. Assent is tested with 8.0."));
+    }
+
+    @Override
+    public Optional<List<LockWait>> lockWaits(Connection internal) throws SQLException {
+        return InnoDbLockWaits.read(internal, InnoDbLockWaits.MYSQL);
     }
 }

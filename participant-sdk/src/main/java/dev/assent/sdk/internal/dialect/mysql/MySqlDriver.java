@@ -1,10 +1,13 @@
 package dev.assent.sdk.internal.dialect.mysql;
 
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +24,28 @@ final class MySqlDriver {
     private static final int IN_TRANSACTION = 1;
     private static final int NO_BACKSLASH_ESCAPES = 1 << 9;
     private static final int ANSI_QUOTES = 1 << 15;
+
+    private record Getter(Class<?> driver, Method method) {}
+
+    /** Keyed by the class of a connection's metadata, which reveals the driver's class loader through any pool. */
+    private static final ClassValue<List<Getter>> SESSION_ID = new ClassValue<>() {
+        @Override
+        protected List<Getter> computeValue(Class<?> metaData) {
+            return Stream.concat(
+                            getter(metaData, MARIADB_CONNECTION, "getThreadId"),
+                            getter(metaData, DRIVER_CONNECTION, "getId"))
+                    .toList();
+        }
+
+        private Stream<Getter> getter(Class<?> metaData, String className, String name) {
+            try {
+                Class<?> driver = Class.forName(className, false, metaData.getClassLoader());
+                return Stream.of(new Getter(driver, driver.getMethod(name)));
+            } catch (ClassNotFoundException | NoSuchMethodException notThisDriver) {
+                return Stream.empty();
+            }
+        }
+    };
 
     private MySqlDriver() {}
 
@@ -59,6 +84,20 @@ final class MySqlDriver {
                     && ((Integer) get(get(driver, "getContext"), "getServerStatus") & IN_TRANSACTION) != 0;
         } catch (ReflectiveOperationException otherVersion) {
             return false;
+        }
+    }
+
+    /** Returns the session ID that the server sent when the driver connected, or an empty string for other drivers. */
+    static String sessionId(Connection connection) throws SQLException {
+        try {
+            for (Getter getter : SESSION_ID.get(connection.getMetaData().getClass())) {
+                if (connection.isWrapperFor(getter.driver())) {
+                    return String.valueOf(getter.method().invoke(connection.unwrap(getter.driver())));
+                }
+            }
+            return "";
+        } catch (ReflectiveOperationException otherVersion) {
+            return "";
         }
     }
 

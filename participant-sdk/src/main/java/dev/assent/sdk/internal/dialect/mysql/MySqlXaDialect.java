@@ -399,4 +399,9 @@ public abstract sealed class MySqlXaDialect implements Dialect permits MariaDbDi
 
     /** Returns the reason this server version would lose branches, or empty if it is safe. */
     abstract Optional<StartupProblem> versionProblem(String resource, MySqlVersion version);
+
+    @Override
+    public String sessionId(Connection branchConnection) throws SQLException {
+        return MySqlDriver.sessionId(branchConnection);
+    }
 }

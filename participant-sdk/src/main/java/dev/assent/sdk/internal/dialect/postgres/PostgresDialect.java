@@ -1,6 +1,7 @@
 package dev.assent.sdk.internal.dialect.postgres;
 
 import dev.assent.protocol.branch.BranchRef;
+import dev.assent.protocol.deadlock.LockWait;
 import dev.assent.sdk.internal.jdbc.pool.DriverConnection;
 import dev.assent.sdk.internal.jdbc.sql.DdlScripts;
 import dev.assent.sdk.internal.jdbc.sql.SqlLexicon;
@@ -565,5 +566,15 @@ public final class PostgresDialect implements Dialect {
     static boolean isSessionLost(SQLException failure) {
         String state = failure.getSQLState();
         return state != null && (state.startsWith(CONNECTION_CLASS) || SESSION_ENDED.contains(state));
+    }
+
+    @Override
+    public String sessionId(Connection branchConnection) throws SQLException {
+        return PostgresDriver.backendPid(branchConnection).orElse("");
+    }
+
+    @Override
+    public Optional<List<LockWait>> lockWaits(Connection internal) throws SQLException {
+        return Optional.of(PostgresLockWaits.read(internal));
     }
 }

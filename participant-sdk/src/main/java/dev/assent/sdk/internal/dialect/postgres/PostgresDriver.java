@@ -33,18 +33,24 @@ final class PostgresDriver {
     };
 
     /** Keyed by the class of the driver's connection. */
-    private static final ClassValue<Optional<Method>> TRANSACTION_STATE = new ClassValue<>() {
-        @Override
-        protected Optional<Method> computeValue(Class<?> session) {
-            try {
-                return Optional.of(session.getMethod("getTransactionState"));
-            } catch (NoSuchMethodException notThisDriver) {
-                return Optional.empty();
-            }
-        }
-    };
+    private static final ClassValue<Optional<Method>> TRANSACTION_STATE = getter("getTransactionState");
+
+    private static final ClassValue<Optional<Method>> BACKEND_PID = getter("getBackendPID");
 
     private PostgresDriver() {}
+
+    private static ClassValue<Optional<Method>> getter(String name) {
+        return new ClassValue<>() {
+            @Override
+            protected Optional<Method> computeValue(Class<?> session) {
+                try {
+                    return Optional.of(session.getMethod(name));
+                } catch (NoSuchMethodException notThisDriver) {
+                    return Optional.empty();
+                }
+            }
+        };
+    }
 
     /** Returns whether the server last reported that no transaction is open. Needs no round trip. False for other drivers. */
     static boolean isIdle(Connection connection) throws SQLException {
@@ -134,7 +140,15 @@ final class PostgresDriver {
 
     /** Returns the backend PID that the driver received at connect time, or empty for other drivers. */
     static Optional<String> backendPid(Connection internal) throws SQLException {
-        return setting(internal, "getBackendPID");
+        Object session = session(internal);
+        Optional<Method> pid = session == null ? Optional.empty() : BACKEND_PID.get(session.getClass());
+        try {
+            return pid.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(String.valueOf(pid.get().invoke(session)));
+        } catch (IllegalAccessException | InvocationTargetException e) {
+            throw new SQLException("Could not read the backend PID from the driver.", e);
+        }
     }
 
     private static Optional<String> setting(Connection internal, String getter) throws SQLException {

@@ -1,8 +1,10 @@
 package dev.assent.sdk.internal.jdbc.connection;
 
+import dev.assent.protocol.DatabaseError;
 import dev.assent.sdk.internal.jdbc.connection.TransactionScopedState.Execution;
 import dev.assent.sdk.internal.jdbc.pool.SqlCall;
 import dev.assent.sdk.internal.jdbc.sql.ClassifiedSql;
+import dev.assent.sdk.internal.jdbc.sql.DatabaseErrors;
 import dev.assent.sdk.spi.dialect.StatementEffect;
 import dev.assent.sdk.spi.resource.AttemptStatus;
 import dev.assent.sdk.spi.resource.BranchListener;
@@ -282,6 +284,11 @@ final class ConnectionState {
 
     private void recordFailure(SQLException failure) {
         branch.statementFailed(failure);
+        if (DatabaseErrors.of(failure).flatMap(DatabaseError::deadlock).isPresent()) {
+            branch.failed(failure);
+            listener.onWorkLost(String.valueOf(failure.getMessage()), failure);
+            return;
+        }
         Optional<JdbcBranch.LostWork> lost = branch.workLostBy(failure);
         if (lost.isPresent()) {
             SQLException by = lost.get().cause();

@@ -1,6 +1,8 @@
 package dev.assent.sdk.internal.jdbc.connection;
 
 import dev.assent.protocol.branch.BranchRef;
+import dev.assent.protocol.deadlock.DeadlockMessage;
+import dev.assent.sdk.internal.branch.LockHolder;
 import dev.assent.sdk.internal.jdbc.pool.AssentTables;
 import dev.assent.sdk.internal.jdbc.pool.NetworkTimeout;
 import dev.assent.sdk.internal.jdbc.pool.SqlCall;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * The local transaction of a branch on one physical connection, shared by any number of handles. Thread-safe:
  * application calls and protocol steps hold the branch's lock while they use the connection.
  */
-public final class JdbcBranch implements ResourceBranch {
+public final class JdbcBranch implements ResourceBranch, LockHolder {
     private static final Logger LOG = LoggerFactory.getLogger(JdbcBranch.class);
 
     /** The time that an undo waits for another thread's statement. The undoing thread has finished its own. */
@@ -39,6 +41,7 @@ public final class JdbcBranch implements ResourceBranch {
 
     private final BranchRef ref;
     private final String name;
+    private final String sessionId;
     private final Connection physical;
     private final Connection qualified;
     private final ReadOnlyPolicy readOnlyPolicy;
@@ -82,7 +85,7 @@ public final class JdbcBranch implements ResourceBranch {
     /** The isolation level, or null while the pool's level applies. */
     private @Nullable Integer isolation;
 
-    private boolean isDetached;
+    private volatile boolean isDetached;
     private boolean isBroken;
     private int networkTimeoutBefore = NetworkTimeout.UNCHANGED;
 
@@ -119,6 +122,7 @@ public final class JdbcBranch implements ResourceBranch {
         this.settings = new ConnectionSettings(physical, dialect);
         this.timeouts = new StatementTimeouts(
                 physical, dialect, networkTimeout, deadlineNanos, transactions.usesTimerForQueryTimeout());
+        this.sessionId = dialect.sessionId(physical);
         this.name = transactions.begin(qualified, ref);
         this.identity = new TransactionIdentity(dialect.watch(qualified));
         this.units = new SavepointStack(
@@ -200,6 +204,22 @@ public final class JdbcBranch implements ResourceBranch {
     @Override
     public Optional<Exception> lastFailure() {
         return Optional.ofNullable(lastFailure);
+    }
+
+    @Override
+    public String lockOwner() {
+        // The session of a detached branch may already belong to another user of the pool.
+        return isDetached ? ref.branch().toString() : sessionId;
+    }
+
+    @Override
+    public long statementNumber() {
+        return running.number();
+    }
+
+    @Override
+    public void failStatement(DeadlockMessage.Victim victim, Runnable beforeCancel) throws SQLException {
+        running.fail(victim, beforeCancel);
     }
 
     /** Returns the tracker of the application's running statement. */

@@ -1,5 +1,6 @@
 package dev.assent.sdk.internal.jdbc.connection;
 
+import dev.assent.protocol.deadlock.DeadlockMessage;
 import dev.assent.sdk.internal.jdbc.pool.SqlCall;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -20,6 +21,12 @@ public final class RunningStatement {
     private final ReentrantLock lock = new ReentrantLock();
 
     private @Nullable Running running;
+
+    /** The number of the running or last statement. */
+    private long number;
+
+    /** Set while the running statement is the victim of a deadlock. */
+    private DeadlockMessage.@Nullable Victim victim;
 
     /**
      * An operation that occupies the connection across several calls of the application, such as a COPY.
@@ -63,19 +70,58 @@ public final class RunningStatement {
     /** Executes a statement and registers it for cancellation meanwhile. Only one statement may run at a time. */
     @Nullable
     Object during(Statement statement, String sql, SqlCall call) throws SQLException {
-        set(new Running(statement, sql));
+        lock.lock();
+        running = new Running(statement, sql);
+        number++;
+        lock.unlock();
+        Object result;
         try {
-            return call.run();
-        } finally {
-            // A later cancel would hit the next user of the connection.
-            set(null);
+            result = call.run();
+        } catch (SQLException e) {
+            end(e);
+            throw e;
+        } catch (RuntimeException | Error e) {
+            end(null);
+            throw e;
+        }
+        end(null);
+        return result;
+    }
+
+    /** Unregisters the statement, because a later cancel would hit the next user. A victim fails even if it got its lock. */
+    private void end(@Nullable SQLException failure) throws SQLException {
+        lock.lock();
+        DeadlockMessage.Victim chosen = victim;
+        running = null;
+        victim = null;
+        lock.unlock();
+        if (chosen != null) {
+            throw DeadlockErrors.of(chosen, failure);
         }
     }
 
-    private void set(@Nullable Running next) {
+    /** Returns the number of the running statement, or 0 if there is none or it is already a victim. */
+    long number() {
         lock.lock();
-        running = next;
-        lock.unlock();
+        try {
+            return running == null || victim != null ? 0 : number;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Checks, marks and cancels a deadlock victim in one step, during which its statement cannot return. */
+    void fail(DeadlockMessage.Victim chosen, Runnable beforeCancel) throws SQLException {
+        lock.lock();
+        try {
+            if (chosen.appliesTo(number())) {
+                victim = chosen;
+                beforeCancel.run();
+                cancel(any -> true);
+            }
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Asks the database to cancel the running statement, if there is one. Some database waits ignore the request. */

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.assent.simulation.simulator.deadlock;
+
+import org.jspecify.annotations.NullMarked;

@@ -76,6 +76,11 @@
     <mysql.version>9.7.0</mysql.version>
     <derby.version>10.16.1.1</derby.version>
 
+    <!-- The versions that the starters are compiled against -->
+    <spring-boot4.version>4.2.0</spring-boot4.version>
+    <spring-boot3.version>3.5.16</spring-boot3.version>
+    <spring6.version>6.2.19</spring6.version>
+
     <!-- Benchmarks -->
     <jmh.version>1.37</jmh.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -656,6 +661,8 @@
             <includes>
               <include>src/main/java/**/*.java</include>
               <include>src/test/java/**/*.java</include>
+              <!-- These modules do not inherit from this POM. -->
+              <include>adapters/spring-tests/*/src/test/java/**/*.java</include>
             </includes>
             <palantirJavaFormat>
               <version>${palantir-format.version}</version>
@@ -720,6 +727,22 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Maven downloads the parents and BOMs of every listed module. The launcher sets skipAdapters to avoid that. -->
+      <id>adapters</id>
+      <activation>
+        <property>
+          <name>!skipAdapters</name>
+        </property>
+      </activation>
+      <modules>
+        <module>adapters/spring</module>
+        <module>adapters/spring-boot-starter</module>
+        <module>adapters/spring-boot3-starter</module>
+        <module>adapters/spring-tests/boot4</module>
+        <module>adapters/spring-tests/boot3</module>
+      </modules>
+    </profile>
     <profile>
       <!-- Adds the slow tests: exhaustive searches, long matrices, and node replacement under load. -->
       <id>full</id>

@@ -27,6 +27,7 @@ import dev.assent.protocol.coordinator.NodeId;
 import dev.assent.protocol.coordinator.ShardCore;
 import dev.assent.protocol.coordinator.ShardIdentity;
 import dev.assent.protocol.coordinator.ShardSettings;
+import dev.assent.protocol.coordinator.TransactionHistory;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +42,11 @@ import java.util.stream.Collectors;
  * sessions.
  */
 final class RunningNode {
+    /** The number of aborted or slow transactions that a node remembers. Each takes 0.5 to 2 KB. */
+    private static final int HISTORY_PER_NODE = 10_000;
+
+    private static final int MIN_HISTORY_PER_SHARD = 100;
+
     private final RaftNode raft;
     private final List<ShardLoop> loops;
     private final ParticipantSessions sessions;
@@ -116,7 +122,11 @@ final class RunningNode {
             // Never 0, which means "no loop".
             long loopId = random.nextLong() | 1;
             ShardIdentity own = new ShardIdentity(identity.cluster(), shard, identity.node(), loopId);
-            ShardCore core = new ShardCore(own, settings, raft.state(shard));
+            TransactionHistory history = new TransactionHistory(
+                    Math.max(MIN_HISTORY_PER_SHARD, HISTORY_PER_NODE / identity.shards()),
+                    clocks.wallMillis(),
+                    TransactionHistory.Listener.NONE);
+            ShardCore core = new ShardCore(own, settings, raft.state(shard), history);
             loops.add(new ShardLoop(own, core, LoopSettings.DEFAULT, clocks));
         }
         return loops;

@@ -53,6 +53,7 @@ final class RpcCatalog {
             Map.entry("assent.v1.CoordinatorService/GetOutcome", Rule.REJECTS_TRANSACTION),
             Map.entry("assent.v1.CoordinatorService/GetTransaction", Rule.SHOWS_NOTHING),
             Map.entry("assent.v1.CoordinatorService/ListTransactions", Rule.ACCEPTS_EMPTY_REQUEST),
+            Map.entry("assent.v1.CoordinatorService/GetActivity", Rule.ACCEPTS_EMPTY_REQUEST),
             Map.entry("assent.v1.CoordinatorService/Retry", Rule.REJECTS_TRANSACTION),
             Map.entry("assent.v1.CoordinatorService/Abandon", Rule.REJECTS_TRANSACTION),
             Map.entry("assent.v1.CoordinatorService/Settle", Rule.REJECTS_TRANSACTION),

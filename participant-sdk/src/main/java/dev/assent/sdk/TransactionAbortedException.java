@@ -3,6 +3,7 @@ package dev.assent.sdk;
 import dev.assent.api.AbortReason;
 import dev.assent.api.BranchId;
 import dev.assent.api.TransactionId;
+import dev.assent.protocol.AbortText;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -109,29 +110,8 @@ public final class TransactionAbortedException extends AssentException {
     }
 
     private static String message(TransactionId xid, AbortReason reason, Optional<BranchId> branch, String detail) {
-        StringBuilder text = new StringBuilder("Transaction ").append(xid).append(" aborted: ");
-        text.append(
-                switch (reason) {
-                    case ROLLED_BACK -> "a rollback was requested";
-                    case ROLLBACK_ONLY -> "the application marked it rollback-only";
-                    case OVERLOADED -> "the coordinator or a participant was overloaded";
-                    case TIMEOUT -> "it timed out before the commit was decided";
-                    case PREPARE_TIMEOUT -> "a branch did not vote in time";
-                    case VOTED_NO -> "a branch voted NO";
-                    case INSTANCE_LOST -> "a participant that held a branch was lost";
-                    case BRANCH_MISSING -> "a participating branch is unknown to the coordinator";
-                    case CALL_UNACCOUNTED -> "a branch handled a different number of calls than the initiator counted";
-                    case CALL_FAILED -> "a call failed or was still open";
-                    case LEADER_CHANGED -> "the coordinator's leader changed before the commit was decided";
-                    case NOT_KNOWN -> "the coordinator did not commit it and no longer has the reason";
-                    case SECOND_INSTANCE -> "two instances used the same resource";
-                    case DEADLOCK -> "it was the victim of a deadlock";
-                    case SELF_DEADLOCK -> "it waited for its own lock";
-                });
-        branch.ifPresent(id -> text.append(" (branch ").append(id).append(')'));
-        if (!detail.isEmpty()) {
-            text.append(": ").append(detail);
-        }
-        return text.toString();
+        String text = "Transaction " + xid + " aborted: " + AbortText.cause(reason, branch, detail);
+        String advice = AbortText.advice(reason, branch);
+        return advice.isEmpty() ? text : AbortText.sentence(text) + " " + advice;
     }
 }

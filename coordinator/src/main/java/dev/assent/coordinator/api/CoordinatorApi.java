@@ -10,6 +10,8 @@ import dev.assent.proto.v1.BeginResponse;
 import dev.assent.proto.v1.CommitRequest;
 import dev.assent.proto.v1.CommitResponse;
 import dev.assent.proto.v1.CoordinatorServiceGrpc;
+import dev.assent.proto.v1.GetActivityRequest;
+import dev.assent.proto.v1.GetActivityResponse;
 import dev.assent.proto.v1.GetOutcomeRequest;
 import dev.assent.proto.v1.GetOutcomeResponse;
 import dev.assent.proto.v1.GetTransactionRequest;
@@ -137,7 +139,15 @@ public final class CoordinatorApi extends CoordinatorServiceGrpc.CoordinatorServ
     public void listTransactions(ListTransactionsRequest request, StreamObserver<ListTransactionsResponse> caller) {
         serve(caller, () -> {
             TransactionQueries views = new TransactionQueries(shards());
-            lists.run(caller, () -> views.list(Integer.toUnsignedLong(request.getLimit()), caller));
+            lists.run(caller, () -> views.list(request, caller));
+        });
+    }
+
+    @Override
+    public void getActivity(GetActivityRequest request, StreamObserver<GetActivityResponse> caller) {
+        serve(caller, () -> {
+            TransactionQueries views = new TransactionQueries(shards());
+            lists.run(caller, () -> views.activity(caller));
         });
     }
 

@@ -2,15 +2,18 @@ package dev.assent.coordinator.api;
 
 import dev.assent.api.AbortReason;
 import dev.assent.api.BranchId;
+import dev.assent.api.ResourceName;
 import dev.assent.api.TransactionId;
 import dev.assent.proto.v1.AbandonRequest;
 import dev.assent.proto.v1.BeginRequest;
 import dev.assent.proto.v1.BranchCalls;
 import dev.assent.proto.v1.CommitRequest;
+import dev.assent.proto.v1.ListTransactionsRequest;
 import dev.assent.proto.v1.RollbackRequest;
 import dev.assent.proto.v1.SettleRequest;
 import dev.assent.protocol.AbortCause;
 import dev.assent.protocol.CallCounts;
+import dev.assent.protocol.coordinator.TransactionFilter;
 import dev.assent.protocol.rpc.AnswerMode;
 import dev.assent.protocol.rpc.ProtocolKind;
 import dev.assent.protocol.rpc.Request;
@@ -70,6 +73,22 @@ final class RequestMapper {
             throw new IllegalArgumentException(
                     "'operator' and 'reason' must each be one line without control characters.");
         }
+    }
+
+    static TransactionFilter filter(ListTransactionsRequest request) {
+        Optional<AbortReason> cause = Optional.empty();
+        if (request.getCauseValue() != 0) {
+            cause = Optional.of(AbortReason.valueOf(request.getCause().name()));
+        }
+        return new TransactionFilter(
+                request.getState(),
+                request.getOwner(),
+                Optional.of(request.getResource())
+                        .filter(name -> !name.isEmpty())
+                        .map(ResourceName::new),
+                TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong(request.getMinAgeMillis())),
+                cause,
+                Optional.of(request.getXid()).filter(xid -> !xid.isEmpty()).map(TransactionId::parse));
     }
 
     private static CallCounts callCounts(dev.assent.proto.v1.CallSums callCounts) {

@@ -9,6 +9,7 @@ import dev.assent.proto.v1.GetOutcomeResponse;
 import dev.assent.proto.v1.Outcome;
 import dev.assent.proto.v1.Result;
 import dev.assent.proto.v1.RollbackResponse;
+import dev.assent.proto.v1.TransactionTimes;
 import dev.assent.protocol.coordinator.TransactionView;
 import dev.assent.protocol.rpc.Answer;
 import java.util.List;
@@ -77,6 +78,7 @@ final class ResponseMapper {
         dev.assent.proto.v1.TransactionView.Builder builder = dev.assent.proto.v1.TransactionView.newBuilder()
                 .setXid(view.xid().toString())
                 .setState(view.state())
+                .setVersion(view.version())
                 .setDecidedAtMillis(view.decidedAtMillis())
                 .setRemainingMillis(millis(view.remainingNanos()));
         for (TransactionView.BranchView branch : view.branches()) {
@@ -86,7 +88,26 @@ final class ResponseMapper {
                     .setNote(branch.note()));
         }
         view.cause().ifPresent(cause -> builder.setCause(AbortCauseCodec.toProto(cause)));
-        return builder.build();
+        view.history().ifPresent(history -> builder.setTimes(times(history)));
+        Explanation explanation = Explanation.of(view);
+        return builder.setExplanation(explanation.text())
+                .setAdvice(explanation.advice())
+                .setStuck(Explanation.isStuck(view))
+                .build();
+    }
+
+    private static TransactionTimes times(TransactionView.History history) {
+        TransactionTimes.Builder times = TransactionTimes.newBuilder()
+                .setOwner(history.owner())
+                .setAgeMicros(TimeUnit.NANOSECONDS.toMicros(history.ageNanos()))
+                .setDurationMicros(TimeUnit.NANOSECONDS.toMicros(history.durationNanos()));
+        for (TransactionView.Event event : history.events()) {
+            times.addEventsBuilder()
+                    .setOffsetMicros(TimeUnit.NANOSECONDS.toMicros(event.offsetNanos()))
+                    .setStep(event.step().name())
+                    .setBranch(event.branch().map(BranchId::toString).orElse(""));
+        }
+        return times.build();
     }
 
     private static Result result(Outcome outcome, List<BranchId> branches) {

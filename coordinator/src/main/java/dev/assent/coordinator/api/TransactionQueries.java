@@ -1,17 +1,30 @@
 package dev.assent.coordinator.api;
 
+import dev.assent.api.ResourceName;
 import dev.assent.api.TransactionId;
 import dev.assent.coordinator.shard.ShardHandle;
+import dev.assent.coordinator.shard.ShardQuery;
+import dev.assent.proto.v1.GetActivityResponse;
 import dev.assent.proto.v1.GetTransactionResponse;
+import dev.assent.proto.v1.ListTransactionsRequest;
 import dev.assent.proto.v1.ListTransactionsResponse;
 import dev.assent.protocol.coordinator.CoordinatorCore;
+import dev.assent.protocol.coordinator.ShardActivity;
+import dev.assent.protocol.coordinator.TransactionFilter;
+import dev.assent.protocol.coordinator.TransactionListing;
+import dev.assent.protocol.coordinator.TransactionListing.Page;
+import dev.assent.protocol.coordinator.TransactionListing.Window;
 import dev.assent.protocol.coordinator.TransactionView;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Serves the read-only transaction queries. Results are for display only, because a recently deposed leader may return
@@ -21,32 +34,12 @@ final class TransactionQueries {
     private static final int DEFAULT_LIMIT = 100;
     private static final int MAX_LIMIT = 1_000;
 
+    private static final int MAX_SKIP = 100_000_000;
+
     private final LocalShards shards;
 
     TransactionQueries(LocalShards shards) {
         this.shards = shards;
-    }
-
-    /** A page of a shard's transactions, with the total count. */
-    private record Page(List<TransactionView> views, int total) {}
-
-    /**
-     * One shard's part of a transaction list.
-     *
-     * @param unsettled completed transactions with a branch that an operator has yet to settle
-     */
-    private record ShardListing(int shard, Page open, Page unsettled) {
-        static ShardListing of(int shard, CoordinatorCore core, int limit, long nowNanos) {
-            List<TransactionId> unsettled = core.unsettled();
-            List<TransactionView> shown = unsettled.stream()
-                    .limit(limit)
-                    .flatMap(xid -> core.view(xid, nowNanos).stream())
-                    .toList();
-            return new ShardListing(
-                    shard,
-                    new Page(core.views(limit, nowNanos), core.transactionCount()),
-                    new Page(shown, unsettled.size()));
-        }
     }
 
     /** Responds with one transaction. The future completes after the response is sent. */
@@ -76,45 +69,112 @@ final class TransactionQueries {
         caller.onCompleted();
     }
 
-    /**
-     * Responds with the transactions of all shards that this node leads. The future completes after the response is
-     * sent.
-     */
-    CompletableFuture<?> list(long requestedLimit, StreamObserver<ListTransactionsResponse> caller) {
-        int limit = requestedLimit == 0 ? DEFAULT_LIMIT : (int) Math.min(requestedLimit, MAX_LIMIT);
-        List<CompletableFuture<ShardListing>> excerpts = new ArrayList<>();
-        for (ShardHandle handle : shards.handles()) {
-            if (handle.readyTerm() > 0) {
-                excerpts.add(handle.query((core, nowNanos) -> ShardListing.of(handle.shard(), core, limit, nowNanos)));
-            }
-        }
-        CompletableFuture<?> all = CompletableFuture.allOf(excerpts.toArray(CompletableFuture<?>[]::new));
-        return all.whenComplete((done, failed) -> {
-            // Skip a shard that has stopped: this node no longer leads it.
-            List<ShardListing> results = excerpts.stream()
-                    .filter(excerpt -> !excerpt.isCompletedExceptionally())
-                    .map(CompletableFuture::join)
-                    .toList();
-            caller.onNext(listed(results, limit));
-            caller.onCompleted();
+    /** Responds with the matching transactions of all shards. The future completes after the response is sent. */
+    CompletableFuture<?> list(ListTransactionsRequest request, StreamObserver<ListTransactionsResponse> caller) {
+        TransactionFilter filter = RequestMapper.filter(request);
+        int limit = request.getLimit() == 0 ? DEFAULT_LIMIT : atMost(MAX_LIMIT, request.getLimit());
+        Window window = new Window(atMost(MAX_SKIP, request.getSkip()), limit, request.getRecent());
+        return askAll((core, nowNanos) -> core.list(filter, window, nowNanos), caller, (listings, led) -> {
+            ListTransactionsResponse.Builder response =
+                    ListTransactionsResponse.newBuilder().addAllShards(led);
+            Comparator<TransactionView> newestFirst = Comparator.comparingLong(view ->
+                    view.history().map(TransactionView.History::ageNanos).orElse(Long.MAX_VALUE));
+            Merger merger = new Merger(listings, limit);
+            return response.setLeftOff(
+                            merger.add(TransactionListing::open, newestFirst.reversed(), response::addTransactions))
+                    .setUnsettledLeftOff(
+                            merger.add(TransactionListing::unsettled, newestFirst.reversed(), response::addUnsettled))
+                    .setRecentLeftOff(merger.add(TransactionListing::recent, newestFirst, response::addRecent))
+                    .build();
         });
     }
 
-    private static ListTransactionsResponse listed(List<ShardListing> excerpts, int limit) {
-        ListTransactionsResponse.Builder response = ListTransactionsResponse.newBuilder();
-        excerpts.forEach(excerpt -> response.addShards(excerpt.shard()));
-        List<Page> open = excerpts.stream().map(ShardListing::open).toList();
-        List<Page> unsettled = excerpts.stream().map(ShardListing::unsettled).toList();
-        return response.setLeftOff(respond(open, limit, response::addTransactions))
-                .setUnsettledLeftOff(respond(unsettled, limit, response::addUnsettled))
-                .build();
+    private static int atMost(int most, int unsigned) {
+        return (int) Math.min(most, Integer.toUnsignedLong(unsigned));
     }
 
-    /** Adds up to {@code limit} transactions to the response and returns the number omitted. */
-    private static long respond(List<Page> all, int limit, Consumer<dev.assent.proto.v1.TransactionView> results) {
-        List<TransactionView> shown =
-                all.stream().flatMap(some -> some.views().stream()).limit(limit).toList();
-        shown.stream().map(ResponseMapper::view).forEach(results);
-        return Math.max(0, all.stream().mapToLong(Page::total).sum() - shown.size());
+    private record Merger(List<TransactionListing> listings, int limit) {
+        /** Adds the first transactions of one list of every shard to the response, and returns the number omitted. */
+        long add(
+                Function<TransactionListing, Page> list,
+                Comparator<TransactionView> order,
+                Consumer<dev.assent.proto.v1.TransactionView> response) {
+            List<Page> pages = listings.stream().map(list).toList();
+            List<TransactionView> all = pages.stream()
+                    .flatMap(page -> page.views().stream())
+                    .sorted(order)
+                    .toList();
+            all.stream().limit(limit).map(ResponseMapper::view).forEach(response);
+            return Math.max(0, all.size() - limit)
+                    + pages.stream().mapToLong(Page::leftOff).sum();
+        }
+    }
+
+    /** Responds with the sum of all shards' activity. The future completes after the response is sent. */
+    CompletableFuture<?> activity(StreamObserver<GetActivityResponse> caller) {
+        return askAll(CoordinatorCore::activity, caller, (activities, led) -> {
+            GetActivityResponse.Builder sum = GetActivityResponse.newBuilder().addAllShards(led);
+            activities.forEach(activity -> add(activity, sum));
+            // Every shard knows the same instances.
+            activities.stream()
+                    .limit(1)
+                    .flatMap(it -> it.instances().stream())
+                    .forEach(instance -> sum.addInstancesBuilder()
+                            .setInstance(instance.id().toString())
+                            .setName(instance.name())
+                            .addAllResources(instance.resources().stream()
+                                    .map(ResourceName::toString)
+                                    .toList()));
+            return sum.build();
+        });
+    }
+
+    private static void add(ShardActivity activity, GetActivityResponse.Builder sum) {
+        ShardActivity.Outcomes outcomes = activity.outcomes();
+        sum.setUnsettled(sum.getUnsettled() + activity.unsettled())
+                .setCommitted(sum.getCommitted() + outcomes.committed())
+                .setCommitMicros(sum.getCommitMicros() + TimeUnit.NANOSECONDS.toMicros(outcomes.commitNanos()));
+        activity.openByState().forEach((state, count) -> sum.putOpen(state, sum.getOpenOrDefault(state, 0) + count));
+        outcomes.aborted()
+                .forEach((cause, count) ->
+                        sum.putAborted(cause.name(), sum.getAbortedOrDefault(cause.name(), 0) + count));
+        for (ShardActivity.Resource resource : activity.resources()) {
+            if (resource.unacknowledged() > 0) {
+                sum.addResourcesBuilder()
+                        .setResource(resource.name().toString())
+                        .setUnacknowledged(resource.unacknowledged())
+                        .setOldestMillis(TimeUnit.NANOSECONDS.toMillis(resource.oldestNanos()));
+            }
+        }
+    }
+
+    /**
+     * Runs a query on every shard and responds once.
+     *
+     * @param merge receives the results, and the numbers of the shards that this node leads
+     */
+    private <T, R> CompletableFuture<?> askAll(
+            ShardQuery<T> query, StreamObserver<R> caller, BiFunction<List<T>, List<Integer>, R> merge) {
+        List<? extends ShardHandle> handles = shards.handles();
+        List<Boolean> wasLeader =
+                handles.stream().map(handle -> handle.readyTerm() > 0).toList();
+        List<CompletableFuture<T>> asked =
+                handles.stream().map(handle -> handle.query(query)).toList();
+        return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
+                .whenComplete((done, failed) -> {
+                    List<T> results = new ArrayList<>();
+                    List<Integer> led = new ArrayList<>();
+                    for (int shard = 0; shard < handles.size(); shard++) {
+                        // Skip a shard that has stopped: this node no longer leads it.
+                        if (!asked.get(shard).isCompletedExceptionally()) {
+                            results.add(asked.get(shard).join());
+                            if (wasLeader.get(shard) && handles.get(shard).readyTerm() > 0) {
+                                led.add(shard);
+                            }
+                        }
+                    }
+                    caller.onNext(merge.apply(results, led));
+                    caller.onCompleted();
+                });
     }
 }

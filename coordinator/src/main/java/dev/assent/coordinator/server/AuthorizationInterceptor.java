@@ -32,7 +32,8 @@ final class AuthorizationInterceptor implements ServerInterceptor {
                     CoordinatorServiceGrpc.getRollbackMethod(),
                     CoordinatorServiceGrpc.getGetOutcomeMethod(),
                     CoordinatorServiceGrpc.getGetTransactionMethod(),
-                    CoordinatorServiceGrpc.getListTransactionsMethod())
+                    CoordinatorServiceGrpc.getListTransactionsMethod(),
+                    CoordinatorServiceGrpc.getGetActivityMethod())
             .map(MethodDescriptor::getFullMethodName)
             .collect(Collectors.toUnmodifiableSet());
 

@@ -4,6 +4,9 @@ import dev.assent.api.TransactionId;
 import dev.assent.protocol.coordinator.CoordinatorCore;
 import dev.assent.protocol.coordinator.Effect;
 import dev.assent.protocol.coordinator.Input;
+import dev.assent.protocol.coordinator.ShardActivity;
+import dev.assent.protocol.coordinator.TransactionFilter;
+import dev.assent.protocol.coordinator.TransactionListing;
 import dev.assent.protocol.coordinator.TransactionView;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,8 +51,8 @@ final class ScriptedCore implements CoordinatorCore {
     }
 
     @Override
-    public List<TransactionView> views(int limit, long nowNanos) {
-        return List.of();
+    public TransactionListing list(TransactionFilter filter, TransactionListing.Window window, long nowNanos) {
+        throw new UnsupportedOperationException();
     }
 
     @Override
@@ -58,7 +61,7 @@ final class ScriptedCore implements CoordinatorCore {
     }
 
     @Override
-    public List<TransactionId> unsettled() {
-        return List.of();
+    public ShardActivity activity(long nowNanos) {
+        throw new UnsupportedOperationException();
     }
 }

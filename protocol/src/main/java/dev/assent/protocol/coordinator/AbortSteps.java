@@ -145,7 +145,7 @@ final class AbortSteps {
         Aborting tx = inMemory.orElseGet(() -> new Aborting(
                 xid,
                 List.of(),
-                AbortCause.of(cause),
+                context.history().causeOf(xid, cause),
                 Long.MAX_VALUE,
                 RetrySchedule.first(context.settings().retryNanos(), context.nowNanos())));
         boolean isThere = tx.branches().stream().anyMatch(b -> b.id().equals(branch));
@@ -269,7 +269,7 @@ final class AbortSteps {
                 .map(PhaseTwoBranch::id)
                 .filter(BranchId::isTcc)
                 .toList();
-        return TransactionStep.removed(PhaseTwoSteps.forgetCommands(tx.xid(), fenced, context));
+        return TransactionStep.removed(tx, PhaseTwoSteps.forgetCommands(tx.xid(), fenced, context));
     }
 
     private static List<Effect> sendAborts(

@@ -23,12 +23,12 @@ public interface CoordinatorCore {
      */
     Optional<TransactionView> view(TransactionId xid, long nowNanos);
 
-    /** Returns up to {@code limit} transactions that are open, or decided and not ended, oldest first. */
-    List<TransactionView> views(int limit, long nowNanos);
+    /** Returns the transactions that match the filter. Takes time in proportion to the number of open transactions. */
+    TransactionListing list(TransactionFilter filter, TransactionListing.Window window, long nowNanos);
 
     /** Returns the number of transactions that are open, or decided and not ended. */
     int transactionCount();
 
-    /** Returns the ended transactions that have an unsettled heuristic, oldest first. */
-    List<TransactionId> unsettled();
+    /** Returns a summary of the shard. Takes time in proportion to the number of open transactions. */
+    ShardActivity activity(long nowNanos);
 }

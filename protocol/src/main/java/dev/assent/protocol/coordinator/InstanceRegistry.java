@@ -127,6 +127,11 @@ final class InstanceRegistry {
         return found == null || found.isLost();
     }
 
+    /** Returns whether a connected instance serves the resource. */
+    boolean isServed(ResourceName resource) {
+        return !serversOf(resource).isEmpty();
+    }
+
     boolean serves(InstanceId instance, ResourceName resource) {
         Instance found = known.get(instance);
         return found != null && found.resources().contains(resource);
@@ -144,6 +149,21 @@ final class InstanceRegistry {
         return found == null || found.name().equals(instance.incarnation())
                 ? instance.toString()
                 : instance + " (" + found.name() + ")";
+    }
+
+    /** Returns the instance's name, or its ID if the instance is no longer known. */
+    String nameOf(InstanceId instance) {
+        Instance found = known.get(instance);
+        return found == null ? instance.incarnation() : found.name();
+    }
+
+    /** Returns the instances that have a stream. */
+    List<ShardActivity.Instance> connected() {
+        return known.entrySet().stream()
+                .filter(e -> e.getValue().isConnected())
+                .map(e -> new ShardActivity.Instance(
+                        e.getKey(), e.getValue().name(), e.getValue().resources()))
+                .toList();
     }
 
     /** Returns another connected instance of the resource, rotating with each attempt. */

@@ -3,6 +3,7 @@ package dev.assent.protocol.coordinator;
 import dev.assent.api.BranchId;
 import dev.assent.api.InstanceId;
 import dev.assent.api.TransactionId;
+import dev.assent.protocol.AbortCause;
 import dev.assent.protocol.Decision;
 import dev.assent.protocol.coordinator.Effect.Append;
 import dev.assent.protocol.coordinator.Effect.Send;
@@ -107,19 +108,23 @@ final class LeaderState {
     void resume(TransactionStepContext context, List<Effect> out) {
         ReplicatedState.Unended unended = state.unended();
         for (LogRecord.CommitDecided decided : unended.decisions()) {
-            adopt(PhaseTwoSteps.resume(decided, context), context.nowNanos(), out);
+            adopt(PhaseTwoSteps.resume(decided, context), context, out);
         }
         for (StateSnapshot.PreCommit begun : unended.preCommits()) {
             if (begun.decision().filter(Decision.COMMIT::equals).isEmpty()) {
-                adopt(ThreePhaseSteps.resume(begun, context), context.nowNanos(), out);
+                adopt(ThreePhaseSteps.resume(begun, context), context, out);
             }
         }
         state.abandonedCancels().forEach(abandonment -> abandoned(abandonment, context, out));
     }
 
-    private void adopt(TransactionStep step, long nowNanos, List<Effect> out) {
-        step.next().ifPresent(next -> transactions.add(next, nowNanos));
+    private void adopt(TransactionStep step, TransactionStepContext context, List<Effect> out) {
+        step.next().ifPresent(next -> restore(next, context));
         out.addAll(step.effects());
+    }
+
+    private void restore(Transaction tx, TransactionStepContext context) {
+        transactions.add(Optional.empty(), tx, context.history().resumed(tx, context), context.nowNanos());
     }
 
     // ---- transactions ----
@@ -140,6 +145,7 @@ final class LeaderState {
             return false;
         }
         TransactionStep step = TransactionStateMachine.step(inMemory.transaction(), input, context);
+        context.history().record(inMemory, input, step, context.nowNanos());
         if (step.next().isPresent()) {
             transactions.change(inMemory, step.next().get(), context.nowNanos());
         } else {
@@ -169,8 +175,7 @@ final class LeaderState {
         TransactionTable.Entry inMemory = transactions.find(xid);
         if (inMemory == null) {
             if (loggedStatus(xid).isAborted()) {
-                transactions.add(
-                        AbortSteps.restoreForCancel(Optional.empty(), xid, branch, context), context.nowNanos());
+                restore(AbortSteps.restoreForCancel(Optional.empty(), xid, branch, context), context);
             }
         } else if (inMemory.transaction() instanceof Aborting aborting) {
             transactions.change(
@@ -197,10 +202,27 @@ final class LeaderState {
     }
 
     /** Opens a transaction on the first message about its xid. An xid can be opened only once. */
-    void openActive(TransactionId xid, long timeoutNanos, long nowNanos) {
+    void openActive(TransactionId xid, long timeoutNanos, TransactionStepContext context) {
         Optional<InstanceId> owner = leases.ownerOf(xid.seq());
         close(xid);
-        transactions.add(owner, new Active(xid, List.of(), nowNanos + settings.timeoutFor(timeoutNanos)), nowNanos);
+        open(xid, owner, timeoutNanos, context);
+    }
+
+    private void open(
+            TransactionId xid, Optional<InstanceId> owner, long timeoutNanos, TransactionStepContext context) {
+        long nowNanos = context.nowNanos();
+        Active tx = new Active(xid, List.of(), nowNanos + settings.timeoutFor(timeoutNanos));
+        transactions.add(owner, tx, context.history().opened(tx, nameOf(owner, context), nowNanos), nowNanos);
+    }
+
+    /** Aborts a transaction that is not open yet. */
+    void closeAborted(TransactionId xid, AbortCause cause, TransactionStepContext context) {
+        context.history().rolledBack(xid, nameOf(leases.ownerOf(xid.seq()), context), cause, context.nowNanos());
+        close(xid);
+    }
+
+    private static String nameOf(Optional<InstanceId> owner, TransactionStepContext context) {
+        return owner.isEmpty() ? "" : context.instances().nameOf(owner.get());
     }
 
     /** Marks an unopened xid as used, so that it can never be opened again. */
@@ -212,9 +234,9 @@ final class LeaderState {
     }
 
     /** Opens a transaction with an ID from the leader's own range. */
-    TransactionId openOwn(ShardIdentity identity, long timeoutNanos, long nowNanos) {
+    TransactionId openOwn(ShardIdentity identity, long timeoutNanos, TransactionStepContext context) {
         TransactionId xid = new TransactionId(identity.cluster(), identity.shard(), term, leases.openOwn());
-        transactions.add(new Active(xid, List.of(), nowNanos + settings.timeoutFor(timeoutNanos)), nowNanos);
+        open(xid, Optional.empty(), timeoutNanos, context);
         return xid;
     }
 
@@ -228,6 +250,12 @@ final class LeaderState {
     boolean isFull() {
         return transactions.size() >= settings.maxTransactions()
                 || transactions.memory().bytes() >= settings.maxTransactionBytes();
+    }
+
+    double capacityRatio() {
+        return Math.max(
+                (double) transactions.size() / settings.maxTransactions(),
+                (double) transactions.memory().bytes() / settings.maxTransactionBytes());
     }
 
     /**

@@ -7,7 +7,6 @@ import dev.assent.api.AbortReason;
 import dev.assent.api.BranchId;
 import dev.assent.api.InstanceId;
 import dev.assent.api.TransactionId;
-import dev.assent.protocol.AbortCause;
 import dev.assent.protocol.coordinator.Effect.Send;
 import dev.assent.protocol.rpc.Answer;
 import dev.assent.protocol.rpc.Command.Refusal;
@@ -71,8 +70,9 @@ final class LoggedStatusAnswers {
         return switch (status) {
             case COMMITTING, ENDED -> context.committed(xid, List.of());
             case FORGOTTEN -> context.heuristicOr(xid, new Answer.OutcomeExpired());
-            case ABORTED_IN_EARLIER_TERM -> context.aborted(xid, AbortCause.of(AbortReason.LEADER_CHANGED));
-            case ABORTED, UNOPENED -> context.aborted(xid, AbortCause.of(AbortReason.NOT_KNOWN));
+            case ABORTED_IN_EARLIER_TERM ->
+                context.aborted(xid, context.history().causeOf(xid, AbortReason.LEADER_CHANGED));
+            case ABORTED, UNOPENED -> context.aborted(xid, context.history().causeOf(xid, AbortReason.NOT_KNOWN));
             case NEVER_LEASED ->
                 new Answer.Refused(
                         Answer.Reason.INVALID,

@@ -71,7 +71,7 @@ final class NoticeHandler {
                 leader.close(xid);
                 out.add(refuse(from, xid, branch, Refusal.OVERLOADED));
             } else {
-                leader.openActive(xid, enlist.timeoutNanos(), context.nowNanos());
+                leader.openActive(xid, enlist.timeoutNanos(), context);
                 leader.deliver(xid, new TransactionInput.Enlisted(from, branch), context, out);
             }
         }

@@ -42,7 +42,7 @@ final class RequestHandler {
             if (refuseIfFull(id, leader.isFull(), out)) {
                 return;
             }
-            TransactionId xid = leader.openOwn(identity, begin.timeoutNanos(), context.nowNanos());
+            TransactionId xid = leader.openOwn(identity, begin.timeoutNanos(), context);
             leader.deliver(xid, new TransactionInput.Begun(id), context, out);
             return;
         }
@@ -57,7 +57,7 @@ final class RequestHandler {
         } else if (status != LoggedStatus.UNOPENED) {
             out.add(TransactionStepContext.staleBegin(id, xid));
         } else if (!refuseIfFull(id, leader.isFullFor(xid), out)) {
-            leader.openActive(xid, begin.timeoutNanos(), context.nowNanos());
+            leader.openActive(xid, begin.timeoutNanos(), context);
             leader.deliver(xid, new TransactionInput.Begun(id), context, out);
         }
     }
@@ -76,7 +76,7 @@ final class RequestHandler {
         if (status == LoggedStatus.UNOPENED) {
             // The leader has not seen this xid. Empty call counts mean that it did no work; otherwise its branches are
             // missing.
-            leader.openActive(xid, 0, context.nowNanos());
+            leader.openActive(xid, 0, context);
             leader.deliver(xid, requested, context, out);
         } else {
             out.add(new Reply(id, LoggedStatusAnswers.outcome(status, xid, context)));
@@ -92,7 +92,7 @@ final class RequestHandler {
         }
         LoggedStatus status = leader.loggedStatus(xid);
         if (status == LoggedStatus.UNOPENED) {
-            leader.close(xid);
+            leader.closeAborted(xid, rollback.cause(), context);
             out.add(new Reply(id, context.aborted(xid, rollback.cause())));
         } else {
             out.add(new Reply(id, LoggedStatusAnswers.outcome(status, xid, context)));

@@ -10,6 +10,8 @@ import dev.assent.protocol.coordinator.Effect.Reply;
 import dev.assent.protocol.coordinator.Effect.Send;
 import dev.assent.protocol.coordinator.LogRecord.CommitDecided;
 import dev.assent.protocol.coordinator.LogRecord.LeaderStarted;
+import dev.assent.protocol.coordinator.TransactionListing.Page;
+import dev.assent.protocol.coordinator.TransactionListing.Window;
 import dev.assent.protocol.rpc.Answer;
 import dev.assent.protocol.rpc.Command;
 import dev.assent.protocol.rpc.Notice;
@@ -41,17 +43,26 @@ public final class ShardCore implements CoordinatorCore {
     private final ShardSettings settings;
     private final ReplicatedState state;
     private final InstanceRegistry instances;
+    private final TransactionHistory history;
     private final TimerWheel<TimerKey> timers;
     private final Set<InstanceId> watched = new LinkedHashSet<>();
+    private long lastInputNanos;
     private boolean isAwaiting;
     private Optional<LeaderState> leader = Optional.empty();
 
     /**
-     * Creates a follower.
+     * Creates a follower that keeps no history.
      *
      * @param state this replica's state; the driver applies each record to it before notifying the core
      */
     public ShardCore(ShardIdentity identity, ShardSettings settings, ReplicatedState state) {
+        this(identity, settings, state, TransactionHistory.NONE);
+    }
+
+    /** Creates a follower that records its transactions in the history. A {@linkplain #copy copy} records nothing. */
+    public ShardCore(
+            ShardIdentity identity, ShardSettings settings, ReplicatedState state, TransactionHistory history) {
+        this.history = history;
         this.identity = identity;
         this.settings = settings;
         this.state = state;
@@ -60,6 +71,7 @@ public final class ShardCore implements CoordinatorCore {
     }
 
     private ShardCore(ShardCore other, ReplicatedState stateCopy) {
+        this.history = TransactionHistory.NONE;
         this.identity = other.identity;
         this.settings = other.settings;
         this.state = stateCopy;
@@ -72,6 +84,7 @@ public final class ShardCore implements CoordinatorCore {
 
     @Override
     public List<Effect> on(Input input, long nowNanos) {
+        lastInputNanos = nowNanos;
         List<Effect> out = new ArrayList<>();
         if (input instanceof Input.NoticeReceived received) {
             onNotice(received.instance(), received.notice(), nowNanos, out);
@@ -148,20 +161,27 @@ public final class ShardCore implements CoordinatorCore {
                 .map(l -> TransactionViewFactory.of(xid, l, context(l, nowNanos)));
     }
 
-    @Override
+    /** Returns up to {@code limit} transactions that are open, or decided and not ended, oldest first. */
     public List<TransactionView> views(int limit, long nowNanos) {
-        return leader.map(l -> l.transactions().first(limit).stream()
-                        .map(tx -> TransactionViewFactory.of(tx, context(l, nowNanos)))
-                        .toList())
-                .orElse(List.of());
+        return list(TransactionFilter.ALL, new Window(0, limit, false), nowNanos)
+                .open()
+                .views();
     }
 
     @Override
-    public List<TransactionId> unsettled() {
-        return leader.map(l -> state.withHeuristics().stream()
-                        .filter(xid -> l.transactions().get(xid).isEmpty())
-                        .toList())
-                .orElse(List.of());
+    public TransactionListing list(TransactionFilter filter, Window window, long nowNanos) {
+        return new TransactionListing(
+                leader.map(l -> ShardInspector.open(filter, window, l, context(l, nowNanos)))
+                        .orElse(Page.EMPTY),
+                leader.map(l -> ShardInspector.unsettled(filter, window, l, context(l, nowNanos)))
+                        .orElse(Page.EMPTY),
+                ShardInspector.recent(filter, window, history, nowNanos));
+    }
+
+    @Override
+    public ShardActivity activity(long nowNanos) {
+        return ShardInspector.activity(
+                leader, new TransactionStepContext(settings, state, instances, history, term(), false, nowNanos));
     }
 
     // ---- leadership ----
@@ -219,6 +239,7 @@ public final class ShardCore implements CoordinatorCore {
 
     private void becomeFollower(List<Effect> out) {
         isAwaiting = false;
+        leader.ifPresent(old -> old.transactions().entries().forEach(it -> history.termEnded(it, lastInputNanos)));
         leader.ifPresent(old -> old.waiting().forEach(request -> out.add(new Reply(request, notLeader(old.term())))));
         leader = Optional.empty();
     }
@@ -300,7 +321,7 @@ public final class ShardCore implements CoordinatorCore {
     }
 
     private TransactionStepContext context(LeaderState of, long nowNanos) {
-        return new TransactionStepContext(settings, state, instances, of.term(), of.hasRoom(), nowNanos);
+        return new TransactionStepContext(settings, state, instances, history, of.term(), of.hasRoom(), nowNanos);
     }
 
     private static Answer notLeader(long term) {

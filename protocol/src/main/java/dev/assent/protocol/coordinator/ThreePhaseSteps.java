@@ -156,7 +156,7 @@ final class ThreePhaseSteps {
         acceptors.stream()
                 .filter(b -> step.effects().stream().noneMatch(e -> isAbortFor(e, b)))
                 .forEach(b -> effects.addAll(context.send(b, new Command.AbortBranch(xid, b))));
-        return new TransactionStep(step.next(), effects);
+        return new TransactionStep(step.next(), effects, step.last());
     }
 
     private static boolean isAbortFor(Effect effect, BranchId branch) {

@@ -31,6 +31,7 @@ record TransactionStepContext(
         ShardSettings settings,
         ReplicatedState state,
         InstanceRegistry instances,
+        TransactionHistory history,
         long term,
         boolean hasRoom,
         long nowNanos) {

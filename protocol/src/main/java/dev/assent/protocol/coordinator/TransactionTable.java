@@ -3,8 +3,8 @@ package dev.assent.protocol.coordinator;
 import dev.assent.api.InstanceId;
 import dev.assent.api.TransactionId;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -22,10 +22,12 @@ final class TransactionTable {
     /** Holds one transaction through all its states. */
     static final class Entry {
         private final Optional<InstanceId> owner;
+        private final @Nullable Timeline timeline;
         private Transaction transaction;
         private long timerNanos;
 
-        private Entry(Optional<InstanceId> owner, Transaction transaction) {
+        private Entry(Optional<InstanceId> owner, Transaction transaction, @Nullable Timeline timeline) {
+            this.timeline = timeline;
             this.owner = owner;
             this.transaction = transaction;
             this.timerNanos = Long.MAX_VALUE;
@@ -33,6 +35,12 @@ final class TransactionTable {
 
         Transaction transaction() {
             return transaction;
+        }
+
+        /** Returns the timeline, or null if the core keeps no history. */
+        @Nullable
+        Timeline timeline() {
+            return timeline;
         }
     }
 
@@ -58,7 +66,7 @@ final class TransactionTable {
     TransactionTable copy(TimerScheduler newScheduler) {
         TransactionTable copy = new TransactionTable(newScheduler, memory.copy());
         entries.forEach((xid, entry) -> {
-            Entry itsEntry = new Entry(entry.owner, entry.transaction);
+            Entry itsEntry = new Entry(entry.owner, entry.transaction, null);
             itsEntry.timerNanos = entry.timerNanos;
             copy.entries.put(xid, itsEntry);
         });
@@ -80,18 +88,13 @@ final class TransactionTable {
         return memory;
     }
 
-    /** Adds a transaction that is charged to no instance. */
-    void add(Transaction transaction, long nowNanos) {
-        add(Optional.empty(), transaction, nowNanos);
-    }
-
     /**
      * Adds a transaction.
      *
      * @param owner the instance that is charged for its memory
      */
-    void add(Optional<InstanceId> owner, Transaction transaction, long nowNanos) {
-        Entry entry = new Entry(owner, transaction);
+    void add(Optional<InstanceId> owner, Transaction transaction, @Nullable Timeline timeline, long nowNanos) {
+        Entry entry = new Entry(owner, transaction, timeline);
         entries.put(transaction.xid(), entry);
         memory.add(owner, transaction);
         arm(entry, nowNanos);
@@ -140,11 +143,9 @@ final class TransactionTable {
         new ArrayList<>(entries.values()).forEach(entry -> visitor.accept(entry.transaction));
     }
 
-    List<Transaction> first(int limit) {
-        return entries.values().stream()
-                .limit(limit)
-                .map(entry -> entry.transaction)
-                .toList();
+    /** Returns a live view of all entries, in the order in which they were opened. */
+    Collection<Entry> entries() {
+        return entries.values();
     }
 
     int size() {

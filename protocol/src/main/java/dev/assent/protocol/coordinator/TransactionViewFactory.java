@@ -2,6 +2,7 @@ package dev.assent.protocol.coordinator;
 
 import dev.assent.api.AbortReason;
 import dev.assent.api.BranchId;
+import dev.assent.api.ResourceName;
 import dev.assent.api.TransactionId;
 import dev.assent.protocol.AbortCause;
 import dev.assent.protocol.Vote;
@@ -17,11 +18,40 @@ final class TransactionViewFactory {
     private TransactionViewFactory() {}
 
     static TransactionView of(TransactionId xid, LeaderState leader, TransactionStepContext context) {
-        Optional<Transaction> inMemory = leader.transactions().get(xid);
-        return inMemory.isPresent() ? of(inMemory.get(), context) : ofLoggedStatus(xid, leader, context);
+        TransactionTable.Entry inMemory = leader.transactions().find(xid);
+        return inMemory != null
+                ? of(inMemory, true, context)
+                : ofLoggedStatus(xid, context.history().find(xid), true, leader, context);
     }
 
-    static TransactionView of(Transaction tx, TransactionStepContext context) {
+    static TransactionView of(TransactionTable.Entry entry, boolean withEvents, TransactionStepContext context) {
+        return of(entry.transaction(), Optional.ofNullable(entry.timeline()), withEvents, context);
+    }
+
+    /** Returns the view of a completed transaction from the history alone. */
+    static TransactionView of(Timeline timeline, boolean withEvents, long nowNanos) {
+        return new TransactionView(
+                timeline.xid(),
+                timeline.state(),
+                timeline.branches(),
+                0,
+                0,
+                timeline.cause(),
+                List.of(),
+                Optional.of(history(timeline, withEvents, nowNanos)));
+    }
+
+    private static TransactionView.History history(Timeline timeline, boolean withEvents, long nowNanos) {
+        return new TransactionView.History(
+                timeline.owner(),
+                nowNanos - timeline.startNanos(),
+                timeline.durationNanos(nowNanos),
+                timeline.isStuck(nowNanos),
+                withEvents ? timeline.events() : List.of());
+    }
+
+    private static TransactionView of(
+            Transaction tx, Optional<Timeline> timeline, boolean withEvents, TransactionStepContext context) {
         List<BranchView> branches = List.of();
         long deadlineNanos = context.nowNanos();
         Optional<AbortCause> cause = Optional.empty();
@@ -32,13 +62,13 @@ final class TransactionViewFactory {
             branches = enlisted(preparing.branches());
             deadlineNanos = preparing.deadlineNanos();
         } else if (tx instanceof ThreePhaseTransaction.CollectingVotes polling) {
-            return of(polling.votes(), context);
+            return of(polling.votes(), timeline, withEvents, context);
         } else if (tx instanceof ThreePhaseTransaction.PreCommitting preCommitting) {
             branches = preCommitting.acceptors().stream()
                     .map(b -> new BranchView(b, "YES"))
                     .toList();
         } else if (tx instanceof ThreePhaseTransaction.LoggedAborting revoking) {
-            return of(revoking.aborting(), context);
+            return of(revoking.aborting(), timeline, withEvents, context);
         } else if (tx instanceof Transaction.Deciding deciding) {
             branches = enlisted(deciding.branches());
         } else if (tx instanceof Transaction.Committing committing) {
@@ -59,11 +89,26 @@ final class TransactionViewFactory {
                 withHeuristics(tx.xid(), branches, context),
                 decidedAtMillis(tx.xid(), context),
                 Math.max(0, deadlineNanos - context.nowNanos()),
-                cause);
+                cause,
+                unserved(branches, context),
+                timeline.map(it -> history(it, withEvents, context.nowNanos())));
     }
 
-    private static TransactionView ofLoggedStatus(
-            TransactionId xid, LeaderState leader, TransactionStepContext context) {
+    private static List<ResourceName> unserved(List<BranchView> branches, TransactionStepContext context) {
+        return branches.stream()
+                .filter(view -> !view.state().equals("ACKNOWLEDGED"))
+                .map(view -> view.branch().resource())
+                .filter(resource -> !context.instances().isServed(resource))
+                .distinct()
+                .toList();
+    }
+
+    static TransactionView ofLoggedStatus(
+            TransactionId xid,
+            Optional<Timeline> timeline,
+            boolean withEvents,
+            LeaderState leader,
+            TransactionStepContext context) {
         LoggedStatus status = leader.loggedStatus(xid);
         String state = switch (status) {
             case COMMITTING -> "COMMITTING";
@@ -75,12 +120,14 @@ final class TransactionViewFactory {
         return new TransactionView(
                 xid,
                 state,
-                withHeuristics(xid, List.of(), context),
+                withHeuristics(xid, timeline.map(Timeline::branches).orElse(List.of()), context),
                 decidedAtMillis(xid, context),
                 0,
                 status == LoggedStatus.ABORTED_IN_EARLIER_TERM
-                        ? Optional.of(AbortCause.of(AbortReason.LEADER_CHANGED))
-                        : Optional.empty());
+                        ? Optional.of(context.history().causeOf(xid, AbortReason.LEADER_CHANGED))
+                        : timeline.flatMap(Timeline::cause),
+                List.of(),
+                timeline.map(it -> history(it, withEvents, context.nowNanos())));
     }
 
     private static long decidedAtMillis(TransactionId xid, TransactionStepContext context) {

@@ -277,11 +277,11 @@ class HeuristicsTest {
     void unsettledTransactionsAreListed() {
         ShardScenario s = ShardScenario.ready().committing(X, A1, B1).report(X, A1, BranchReport.NOTHING_FOUND);
         s.applied();
-        assertThat(s.core().unsettled()).as("still in memory").isEmpty();
+        assertThat(unsettled(s)).as("still in memory").isEmpty();
         s.done(X, B1).applied();
-        assertThat(s.core().unsettled()).containsExactly(X);
+        assertThat(unsettled(s)).containsExactly(X);
         s.request(1, SETTLE).applied();
-        assertThat(s.core().unsettled()).isEmpty();
+        assertThat(unsettled(s)).isEmpty();
     }
 
     /** Identical requests from two operators give one record and two answers. */
@@ -315,5 +315,16 @@ class HeuristicsTest {
         s.done(X, A1).request(6, ABANDON);
         assertThat(s.text()).doesNotContain("Append Abandoned").doesNotContain("Append Settled");
         s.assertTranscript();
+    }
+
+    private static List<TransactionId> unsettled(ShardScenario s) {
+        return s
+                .core()
+                .list(TransactionFilter.ALL, new TransactionListing.Window(0, 10, false), s.nowNanos())
+                .unsettled()
+                .views()
+                .stream()
+                .map(TransactionView::xid)
+                .toList();
     }
 }

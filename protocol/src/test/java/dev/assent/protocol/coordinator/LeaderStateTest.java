@@ -19,7 +19,17 @@ class LeaderStateTest {
         TimerWheel<TimerKey> timers = new TimerWheel<>();
         LeaderState leader = new LeaderState(ShardScenario.TERM, SETTINGS, new ReplicatedState(), timers, 0);
         ShardIdentity identity = new ShardIdentity(Names.CLUSTER, Names.SHARD, new NodeId("n1"), 1);
-        TransactionId over = leader.openOwn(identity, SETTINGS.timeoutCapNanos(), 0);
+        TransactionId over = leader.openOwn(
+                identity,
+                SETTINGS.timeoutCapNanos(),
+                new TransactionStepContext(
+                        SETTINGS,
+                        new ReplicatedState(),
+                        new InstanceRegistry(1),
+                        TransactionHistory.NONE,
+                        ShardScenario.TERM,
+                        true,
+                        0));
         leader.transactions().remove(over);
 
         assertThat(timers.expire(Duration.ofSeconds(5).toNanos())).containsExactly(new TimerKey.TransactionTimer(over));

@@ -40,20 +40,26 @@ final class ShardScenario {
     private final ReplicatedState twinState = new ReplicatedState();
     private final ShardCore core;
     private final ShardCore twin;
+    private final TransactionHistory history;
     private final List<LogRecord> appended = new ArrayList<>();
     private List<Effect> last = List.of();
     private long nowNanos;
     private long entryTerm = TERM;
 
-    private ShardScenario(ShardSettings settings) {
+    private ShardScenario(ShardSettings settings, TransactionHistory history) {
+        this.history = history;
         ShardIdentity identity = new ShardIdentity(Names.CLUSTER, Names.SHARD, new NodeId("n1"), 77);
-        core = new ShardCore(identity, settings, state);
+        core = new ShardCore(identity, settings, state, history);
         twin = new ShardCore(identity, settings, twinState);
     }
 
     /** Creates a follower that has applied the shard's first record. */
     static ShardScenario follower(ShardSettings settings) {
-        ShardScenario scenario = new ShardScenario(settings);
+        return follower(settings, TransactionHistory.NONE);
+    }
+
+    private static ShardScenario follower(ShardSettings settings, TransactionHistory history) {
+        ShardScenario scenario = new ShardScenario(settings, history);
         scenario.entryTerm = 1;
         return scenario.applied(new ClusterCreated(Names.CLUSTER, Names.SHARD, 1));
     }
@@ -71,7 +77,11 @@ final class ShardScenario {
     }
 
     static ShardScenario ready(ShardSettings settings) {
-        ShardScenario scenario = follower(settings).sessions().wins(TERM);
+        return ready(settings, TransactionHistory.NONE);
+    }
+
+    static ShardScenario ready(ShardSettings settings, TransactionHistory history) {
+        ShardScenario scenario = follower(settings, history).sessions().wins(TERM);
         scenario.receive(Names.I1, new Notice.IdRangeRequested());
         return scenario.clearTranscript();
     }
@@ -135,9 +145,13 @@ final class ShardScenario {
         ShardCore copy = core.copy(ReplicatedState.of(state.snapshot()));
         assertThat(copy.canonical()).isEqualTo(core.canonical());
         last = core.on(input, nowNanos);
-        assertThat(copy.on(input, nowNanos)).as("effects of a copy").isEqualTo(last);
+        List<Effect> ofCopy = copy.on(input, nowNanos);
         assertThat(copy.canonical()).isEqualTo(core.canonical());
-        assertThat(twin.on(input, nowNanos)).as("same inputs, same effects").isEqualTo(last);
+        assertThat(twin.on(input, nowNanos)).as("same inputs, same effects").isEqualTo(ofCopy);
+        if (history == TransactionHistory.NONE) {
+            // A copy keeps no history, so it would answer a late request with another cause.
+            assertThat(ofCopy).as("effects of a copy").isEqualTo(last);
+        }
         assertThat(twin.canonical()).as("same inputs, same state").isEqualTo(core.canonical());
         for (Effect effect : last) {
             text.append("   out ").append(Names.show(effect)).append('\n');

@@ -153,7 +153,8 @@ class TransactionTransitionTableTest {
         instances.opened(session(Names.P1, "a"), NOW);
         instances.opened(session(Names.P2, "a"), NOW);
         instances.opened(session(Names.Q1, "b"), NOW);
-        return new TransactionStepContext(ShardSettings.DEFAULTS, state, instances, ShardScenario.TERM, true, NOW);
+        return new TransactionStepContext(
+                ShardSettings.DEFAULTS, state, instances, TransactionHistory.NONE, ShardScenario.TERM, true, NOW);
     }
 
     private static Input.SessionOpened session(dev.assent.api.InstanceId instance, String resource) {

@@ -89,7 +89,60 @@ final class GoldenMessages {
                         .addUnsettled(view())
                         .setUnsettledLeftOff(7)
                         .build());
+        history(all);
         return all;
+    }
+
+    private static void history(Map<String, Message> all) {
+        all.put(
+                "ListTransactionsRequest.filter",
+                ListTransactionsRequest.newBuilder()
+                        .setSkip(1_000)
+                        .setRecent(true)
+                        .setState("STUCK")
+                        .setOwner("orders")
+                        .setResource("stock-db")
+                        .setMinAgeMillis(MILLIS)
+                        .setCause(AbortCause.Kind.TIMEOUT)
+                        .setXid(XID)
+                        .build());
+        TransactionTimes.Builder times = TransactionTimes.newBuilder()
+                .setOwner("orders")
+                .setAgeMicros(9_000)
+                .setDurationMicros(4_000);
+        times.addEventsBuilder()
+                .setOffsetMicros(1_500)
+                .setStep("VOTED_YES")
+                .setBranch(view().getBranches(0).getBranch());
+        all.put(
+                "ListTransactionsResponse.recent",
+                ListTransactionsResponse.newBuilder()
+                        .addRecent(TransactionView.newBuilder()
+                                .setExplanation("Waits.")
+                                .setAdvice("Retry.")
+                                .setStuck(true)
+                                .setVersion("5f02")
+                                .setTimes(times))
+                        .setRecentLeftOff(3)
+                        .build());
+        put(
+                all,
+                GetActivityResponse.newBuilder()
+                        .addShards(1)
+                        .putOpen("ACTIVE", 2)
+                        .setUnsettled(3)
+                        .setCommitted(4)
+                        .setCommitMicros(5)
+                        .putAborted("TIMEOUT", 6)
+                        .addResources(ResourceActivity.newBuilder()
+                                .setResource("stock-db")
+                                .setUnacknowledged(7)
+                                .setOldestMillis(8))
+                        .addInstances(InstanceActivity.newBuilder()
+                                .setInstance("i1pp1g1n36fl")
+                                .setName("stock-1")
+                                .addResources("stock-db"))
+                        .build());
     }
 
     private static void framesOfProcesses(Map<String, Message> all) {

@@ -57,6 +57,7 @@
     <h2.version>2.5.252</h2.version>
     <jackson.version>3.2.4</jackson.version>
     <snakeyaml.version>3.0.1</snakeyaml.version>
+    <bouncycastle.version>1.83</bouncycastle.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>
@@ -244,6 +245,11 @@
         <groupId>net.bytebuddy</groupId>
         <artifactId>byte-buddy</artifactId>
         <version>${byte-buddy.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -44,6 +44,9 @@ class ArchitectureTest {
             Map.entry(
                     "dev.assent.coordinator.admin.client.InitialSyncWaiter",
                     "waits for nodes to join, with a deadline"),
+            Map.entry("dev.assent.cli.cert.CertificateAuthority", "generates keys and serial numbers"),
+            Map.entry("dev.assent.cli.cert.CertificateStore", "dates certificates"),
+            Map.entry("dev.assent.cli.cert.StoreCommand", "shows whether a certificate has expired"),
             Map.entry("dev.assent.cli.node.DevCommand", "registers a shutdown hook"),
             Map.entry("dev.assent.cli.node.ServerCommand", "registers a shutdown hook"),
             Map.entry("dev.assent.cli.node.DevCluster", "waits for a leader, with a deadline"),

@@ -4,6 +4,7 @@ import dev.assent.cli.CommandRunner;
 import dev.assent.cli.admin.ClusterCommand;
 import dev.assent.cli.admin.FaultsCommand;
 import dev.assent.cli.admin.TxCommand;
+import dev.assent.cli.cert.CertCommand;
 import java.util.List;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 import picocli.CommandLine.Command;
@@ -14,7 +15,13 @@ import picocli.CommandLine.Option;
         name = "./assent",
         description = "A coordinator for transactions that span services.",
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {ServerCommand.class, DevCommand.class, TxCommand.class, ClusterCommand.class, FaultsCommand.class
+        subcommands = {
+            ServerCommand.class,
+            CertCommand.class,
+            DevCommand.class,
+            TxCommand.class,
+            ClusterCommand.class,
+            FaultsCommand.class
         },
         footerHeading = "%nExample:%n",
         footer = "  ./assent cluster status")

@@ -44,6 +44,8 @@ node:
   # Holds the node's identity, log and snapshots. Must be on persistent storage and not shared with another node.
   # Relative to this file.
   data-directory: data/node-1
+  # How long a stop or a leadership transfer waits for open transactions.
+  # drain-timeout: 20s
 
 log:
   # text, or json for one object per line.

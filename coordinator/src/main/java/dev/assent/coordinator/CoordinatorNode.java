@@ -30,7 +30,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -70,6 +72,8 @@ public final class CoordinatorNode implements AutoCloseable {
     private volatile @Nullable NodeStorage storage;
     private volatile @Nullable ClientServer server;
     private volatile @Nullable RunningNode initialized;
+    private volatile @Nullable Thread peerWaiter;
+    private final CountDownLatch stopRequested = new CountDownLatch(1);
 
     /** Creates a node without starting it. */
     public CoordinatorNode(NodeConfig config, NodeHooks givenHooks) {
@@ -89,7 +93,8 @@ public final class CoordinatorNode implements AutoCloseable {
     }
 
     /**
-     * Starts the node and returns when it accepts calls. A leader may not be elected yet.
+     * Starts the node and returns when it accepts calls. A leader may not be elected yet, and the node may be
+     * waiting for its peers.
      *
      * @throws NodeStartException if the node cannot start; all its resources are released
      */
@@ -135,7 +140,7 @@ public final class CoordinatorNode implements AutoCloseable {
         server = listening;
         listening.start();
         listening.watchHealth(this::isHealthy);
-        monitor.start(() -> !isStopping.get() && isHealthy());
+        monitor.start(this::isHealthy);
         if (identity.isPresent()) {
             Optional<Problem> unverified = NodeStartupChecks.verifyLogs(opened, identity.get(), config);
             if (unverified.isEmpty()) {
@@ -147,7 +152,8 @@ public final class CoordinatorNode implements AutoCloseable {
                         unverified.get().oneLine());
                 Thread waiter = new Thread(() -> serveOnceVerified(opened, identity.get()), "assent-verify-" + id());
                 waiter.setDaemon(true);
-                waiter.start();
+peerWaiter = waiter;
+waiter.start();
             }
         } else {
             LOG.info(
@@ -157,18 +163,31 @@ public final class CoordinatorNode implements AutoCloseable {
         }
     }
 
+    /** Waits for the thread that may be opening the logs, so that it cannot use the directory after its release. */
+    private void stopWaitingForPeers() {
+        stopRequested.countDown();
+        Thread waiter = peerWaiter;
+        if (waiter != null) {
+            try {
+                waiter.join();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
     /**
      * Returns whether the node is serving and caught up. A rolling restart waits for this before it stops the next
      * node.
      */
     private boolean isHealthy() {
         RunningNode present = initialized;
-        return present != null && !hasFailed.get() && present.hasCaughtUp();
+        return present != null && !isStopping.get() && !hasFailed.get() && present.hasCaughtUp();
     }
 
     private void serveOnceVerified(NodeStorage opened, NodeIdentity identity) {
         try {
-            while (!stopped.await(1, TimeUnit.SECONDS)) {
+            while (!stopRequested.await(1,  TimeUnit.SECONDS)) {
                 if (NodeStartupChecks.verifyLogs(opened, identity, config).isEmpty() && !isStopping.get()) {
                     serve(opened);
                     return;
@@ -240,7 +259,10 @@ public final class CoordinatorNode implements AutoCloseable {
         return counters;
     }
 
-    /** Stops gracefully: rejects new calls, transfers leaderships and redirects pending callers to another node. */
+    /**
+     * Stops gracefully. The node reports that it is not ready, drains and transfers the shards that it leads, and then
+     * redirects pending callers to another node. Open transactions delay this by up to twice {@code node.drain-timeout}.
+     */
     @Override
     public void close() {
         if (!isStopping.compareAndSet(false, true)) {
@@ -261,11 +283,15 @@ public final class CoordinatorNode implements AutoCloseable {
     }
 
     private void stopGracefully() {
+        RunningNode present = initialized;
+        if (present != null && !hasFailed.get()) {
+            present.handOverAll();
+        }
         ClientServer listening = server;
         if (listening != null) {
             listening.stopAccepting();
         }
-        RunningNode present = initialized;
+        present = initialized;
         if (present != null) {
             present.close();
         }
@@ -321,6 +347,7 @@ public final class CoordinatorNode implements AutoCloseable {
 
     private void release() {
         monitor.close();
+        stopWaitingForPeers();
         certificates.ifPresent(NodeCertificates::close);
         NodeStorage opened = storage;
         if (opened != null) {
@@ -434,6 +461,11 @@ public final class CoordinatorNode implements AutoCloseable {
         public Optional<NodeMembership> membership() {
             RunningNode present = initialized;
             return present == null ? Optional.empty() : Optional.of(present.membership());
+        }
+
+        @Override
+        public CompletableFuture<Boolean> transfer(int shard, NodeId to) {
+            return Objects.requireNonNull(initialized).transfer(shard, to);
         }
 
         @Override

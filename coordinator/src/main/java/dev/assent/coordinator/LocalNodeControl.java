@@ -42,6 +42,9 @@ final class LocalNodeControl implements NodeControl {
         /** Returns the membership, or empty until the node is initialized and its logs are open. */
         Optional<NodeMembership> membership();
 
+        /** Drains a shard and transfers its leadership. The node must have a {@link #membership}. */
+        CompletableFuture<Boolean> transfer(int shard, NodeId to);
+
         List<ShardStatus> shards();
 
         Optional<NodeFaults> faults();
@@ -144,7 +147,7 @@ final class LocalNodeControl implements NodeControl {
 
     @Override
     public CompletableFuture<Boolean> transferLeadership(int shard, NodeId to) {
-        return membership().transfer(shard, to);
+        return internals.transfer(shard, to);
     }
 
     private NodeMembership membership() {

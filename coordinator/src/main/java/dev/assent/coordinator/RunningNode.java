@@ -29,11 +29,13 @@ import dev.assent.protocol.coordinator.ShardIdentity;
 import dev.assent.protocol.coordinator.ShardSettings;
 import dev.assent.protocol.coordinator.TransactionHistory;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -50,8 +52,10 @@ final class RunningNode {
     private final RaftNode raft;
     private final List<ShardLoop> loops;
     private final ParticipantSessions sessions;
+    private final LeadershipHandover handover;
 
-    private RunningNode(RaftNode raft, List<ShardLoop> loops, ParticipantSessions sessions) {
+    private RunningNode(RaftNode raft, List<ShardLoop> loops, ParticipantSessions sessions, Duration drainTimeout) {
+        this.handover = new LeadershipHandover(loops, drainTimeout);
         this.raft = raft;
         this.loops = List.copyOf(loops);
         this.sessions = sessions;
@@ -95,7 +99,7 @@ final class RunningNode {
                     hooks.faults(),
                     onStopped));
         }
-        RunningNode node = new RunningNode(raft, loops, sessions);
+        RunningNode node = new RunningNode(raft, loops, sessions, config.node().drainTimeout());
         raft.onMembershipChange(node::announceMembers);
         boolean isStarted = false;
         try {
@@ -219,6 +223,21 @@ final class RunningNode {
     void close() {
         raft.close();
         closeSessionsAndLoops();
+    }
+
+    /** Drains the shard and transfers its leadership; see {@link NodeMembership#transfer}. */
+    CompletableFuture<Boolean> transfer(int shard, NodeId to) {
+        NodeMembership membership = raft.membership();
+        // Do not pause the callers for a transfer that changes nothing or will be refused.
+        boolean moves = loops.get(shard).readyTerm() > 0
+                && !to.equals(raft.identity().node())
+                && membership.members(shard).members().containsKey(to);
+        return moves ? handover.transfer(shard, () -> membership.transfer(shard, to)) : membership.transfer(shard, to);
+    }
+
+    /** Drains the shards that this node leads and transfers them. Blocks for about two drain timeouts at most. */
+    void handOverAll() {
+        handover.transferAll(raft::relinquish);
     }
 
     /** Stops without notifying peers or callers. */

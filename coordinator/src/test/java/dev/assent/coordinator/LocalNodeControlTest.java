@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -65,6 +66,11 @@ class LocalNodeControlTest {
         @Override
         public Optional<NodeMembership> membership() {
             return Optional.empty();
+        }
+
+        @Override
+        public CompletableFuture<Boolean> transfer(int shard, NodeId to) {
+            throw new UnsupportedOperationException();
         }
 
         @Override

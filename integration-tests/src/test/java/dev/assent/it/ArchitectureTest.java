@@ -39,7 +39,9 @@ class ArchitectureTest {
             Map.entry("dev.assent.fixtures.TcpProxy", "runs threads that relay connection data"),
             Map.entry("dev.assent.coordinator.RunningNode", "generates the ID of a shard loop's incarnation"),
             Map.entry("dev.assent.coordinator.server.ClientServer", "runs admin calls on a dedicated thread"),
-            Map.entry("dev.assent.coordinator.CoordinatorNode", "stops a failed node on a separate thread"),
+            Map.entry(
+                    "dev.assent.coordinator.CoordinatorNode",
+                    "waits for peers and stops a failed node on separate threads"),
             Map.entry("dev.assent.coordinator.admin.client.ClusterInitializer", "generates a cluster's incarnation"),
             Map.entry(
                     "dev.assent.coordinator.admin.client.InitialSyncWaiter",
@@ -58,6 +60,10 @@ class ArchitectureTest {
             Map.entry("dev.assent.coordinator.session.ParticipantSessions", "the clock and timer of session leases"),
             Map.entry("dev.assent.coordinator.replication.ReplicaMonitor", "measures how long writes and peers stall"),
             Map.entry("dev.assent.coordinator.monitor.NodeMonitor", "samples the shards and the disk"),
+            Map.entry("dev.assent.coordinator.server.ConnectionLimiter", "measures the rate of new connections"),
+            Map.entry(
+                    "dev.assent.coordinator.replication.RaftConnectionLimiter",
+                    "the Raft port's clock and I/O threads"),
             Map.entry("dev.assent.coordinator.shard.Clocks", "the clocks of all shards"),
             Map.entry("dev.assent.coordinator.shard.ShardLoop", "the shard's single thread"),
             Map.entry("dev.assent.databases.Polling", "waits for a process, with a deadline"),

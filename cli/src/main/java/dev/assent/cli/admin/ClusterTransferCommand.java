@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
         name = "transfer",
         description = {
             "Transfers the leadership of one or all shards to a node, or spreads the leaders across the nodes.",
-            "Transactions that are undecided at that moment abort and can be retried."
+            "Each shard is drained first, so no transaction aborts unless it outlasts node.drain-timeout."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {

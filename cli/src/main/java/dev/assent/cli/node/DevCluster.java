@@ -141,7 +141,9 @@ final class DevCluster implements AutoCloseable {
 
         NodeIncarnation(NodeConfig config) {
             this.config = config;
-            this.node = new CoordinatorNode(config, NodeHooks.of(this::stopped).withCrashAction(this::halt));
+            this.node = new CoordinatorNode(
+                    config.withDrainTimeout(Duration.ZERO),
+                    NodeHooks.of(this::stopped).withCrashAction(this::halt));
         }
 
         private void stopped(String cause) {

@@ -76,7 +76,7 @@ public interface NodeControl {
     CompletableFuture<Boolean> removeMember(int shard, NodeId removed);
 
     /**
-     * Transfers the leadership of a shard that this node leads. Does not block.
+     * Drains a shard that this node leads, and transfers its leadership. Does not block.
      *
      * @return whether the leader changed; fails with a
      *     {@link dev.assent.coordinator.replication.ChangeRefusedException}

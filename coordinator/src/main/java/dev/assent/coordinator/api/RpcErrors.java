@@ -30,6 +30,7 @@ public final class RpcErrors {
             case NOT_LEADER -> notLeader(refused.leaderTerm(), leaderHint);
             case FOREIGN, WRONG_SHARD, NOT_APPLICABLE -> error(Code.FAILED_PRECONDITION, refused);
             case INVALID -> error(Code.INVALID_ARGUMENT, refused);
+            case DRAINING -> error(Code.UNAVAILABLE, refused);
             case STALE_BEGIN -> error(Code.ALREADY_EXISTS, refused);
             case TOO_MANY_TRANSACTIONS -> error(Code.RESOURCE_EXHAUSTED, refused);
         };

@@ -65,6 +65,12 @@ final class ConfigKeys {
             ValueType.PATH,
             "The directory for the node's identity, Raft log and snapshots. It must be on persistent storage and must"
                     + " not be shared.");
+    static final ConfigKey<Duration> DRAIN_TIMEOUT = ConfigKey.withDefault(
+            "node.drain-timeout",
+            ValueType.duration("0s", "10m"),
+            "20s",
+            "How long a stop or a leadership transfer waits for a shard's open transactions. Those that are still"
+                    + " undecided then abort.");
 
     static final ConfigKey<Path> CERTIFICATE = ConfigKey.derived(
             "tls.certificate",
@@ -186,6 +192,7 @@ final class ConfigKeys {
             RAFT_PORT,
             HTTP_PORT,
             DATA_DIRECTORY,
+            DRAIN_TIMEOUT,
             LOG_FORMAT,
             CERTIFICATE,
             PRIVATE_KEY,

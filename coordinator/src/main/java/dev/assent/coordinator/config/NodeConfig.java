@@ -2,6 +2,7 @@ package dev.assent.coordinator.config;
 
 import dev.assent.protocol.coordinator.NodeId;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -44,7 +45,12 @@ public record NodeConfig(
         ConfigValues defaults = ConfigValues.defaults();
         return new NodeConfig(
                 cluster,
-                new NodeSettings(id, NodeSettings.LOOPBACK, self.clientPort(), self.raftPort(), dataDirectory),
+                new NodeSettings(
+                        id,
+                        NodeSettings.LOOPBACK,
+                        self.clientPort(),
+                        self.raftPort(),
+                        dataDirectory),
                 TransactionSettings.of(defaults),
                 SessionSettings.of(defaults),
                 OutcomeSettings.of(defaults),
@@ -91,7 +97,7 @@ public record NodeConfig(
                 raftPort,
                 node.dataDirectory(),
                 node.httpPort(),
-                node.logFormat()));
+                node.logFormat(), node.drainTimeout()));
     }
 
     /** Returns a copy that serves metrics and the readiness probe on the port. */
@@ -103,11 +109,16 @@ public record NodeConfig(
                 node.raftPort(),
                 node.dataDirectory(),
                 Optional.of(port),
-                node.logFormat()));
+                node.logFormat(), node.drainTimeout()));
     }
 
     private NodeConfig with(NodeSettings moved) {
         return new NodeConfig(cluster, moved, transactions, sessions, outcomes, raft, tls);
+    }
+
+    /** Returns a copy with the given drain timeout. */
+    public NodeConfig withDrainTimeout(Duration timeout) {
+        return with(new NodeSettings(node.id(), node.listenHost(), node.clientPort(), node.raftPort(), node.dataDirectory(), node.httpPort(), node.logFormat(), timeout));
     }
 
     /** Returns this node's member entry, which has its advertised addresses. */

@@ -2,6 +2,7 @@ package dev.assent.coordinator.config;
 
 import dev.assent.protocol.coordinator.NodeId;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param dataDirectory holds the identity, Raft log and snapshots; must be persistent and not shared
  * @param httpPort the port for metrics and the readiness probe; if empty, the node collects no metrics
  * @param logFormat the format of the log
+ * @param drainTimeout the longest time that a planned leader change waits for open transactions; default 20 s
  */
 public record NodeSettings(
         NodeId id,
@@ -22,7 +24,7 @@ public record NodeSettings(
         int raftPort,
         Path dataDirectory,
         Optional<Integer> httpPort,
-        LogFormat logFormat) {
+        LogFormat logFormat, Duration drainTimeout) {
     /** The default listen address, which keeps a new installation off the network. */
     public static final String LOOPBACK = "127.0.0.1";
 
@@ -37,6 +39,6 @@ public record NodeSettings(
 
     /** Creates settings without an HTTP port and with a text log. */
     public NodeSettings(NodeId id, String listenHost, int clientPort, int raftPort, Path dataDirectory) {
-        this(id, listenHost, clientPort, raftPort, dataDirectory, Optional.empty(), LogFormat.TEXT);
+        this(id, listenHost, clientPort, raftPort, dataDirectory, Optional.empty(), LogFormat.TEXT, ConfigValues.defaults().get(ConfigKeys.DRAIN_TIMEOUT));
     }
 }

@@ -1,5 +1,6 @@
 package dev.assent.coordinator.monitor;
 
+import dev.assent.coordinator.util.FileDescriptors;
 import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
@@ -49,7 +50,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class HttpEndpoint implements AutoCloseable {
     /** The maximum number of open connections. */
-    static final int MAX_CONNECTIONS = 128;
+    static final int MAX_CONNECTIONS = (int) Math.min(128, FileDescriptors.limit() / 16);
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpEndpoint.class);
     private static final long CONNECTION_SECONDS = 10;

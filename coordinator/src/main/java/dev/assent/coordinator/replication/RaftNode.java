@@ -9,6 +9,7 @@ import dev.assent.coordinator.replication.storage.NodeIdentity;
 import dev.assent.coordinator.replication.storage.NodeStorage;
 import dev.assent.coordinator.replication.storage.ReplicaFileValidator;
 import dev.assent.coordinator.replication.storage.ReplicationException;
+import dev.assent.proto.net.ConnectionAdmission;
 import dev.assent.protocol.coordinator.NodeId;
 import dev.assent.protocol.coordinator.ReplicatedState;
 import java.io.IOException;
@@ -123,6 +124,11 @@ public final class RaftNode implements AutoCloseable {
             thread.setDaemon(true);
             return thread;
         });
+    }
+
+    /** Returns the Raft port's connection limits and their counters. */
+    public ConnectionAdmission connections() {
+        return gate.connections().admission();
     }
 
     /** Returns this node's identity. */
@@ -354,6 +360,13 @@ public final class RaftNode implements AutoCloseable {
         closeServer();
     }
 
+    /** Transfers the shard's leadership to the best follower, or steps down. Completes within a few seconds. */
+    public CompletableFuture<?> relinquish(int shard) {
+        return gateway()
+                .relinquishLeadership(replicas.get(shard).group())
+                .orTimeout(RaftGateway.TRANSFER_TIMEOUT_MILLIS + 500, TimeUnit.MILLISECONDS);
+    }
+
     private void transferLeaderships() {
         CompletableFuture<?>[] given = replicas.stream()
                 .filter(replica -> status(replica.shard()).isLeading())
@@ -383,6 +396,7 @@ public final class RaftNode implements AutoCloseable {
                 LOG.warn("The Ratis server did not close cleanly: node={}", identity.node(), e);
             }
         }
+        gate.connections().close();
     }
 
     ShardReplica replica(int shard) {

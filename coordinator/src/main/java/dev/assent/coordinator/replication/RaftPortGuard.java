@@ -22,6 +22,7 @@ import org.apache.ratis.thirdparty.io.grpc.Codec;
 import org.apache.ratis.thirdparty.io.grpc.DecompressorRegistry;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Grpc;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
@@ -55,7 +56,7 @@ import org.slf4j.LoggerFactory;
  *       two are written. The leader would then commit entries that only it has.
  * </ul>
  *
- * <p>To protect the heap from callers that are not peers, it limits buffered messages and closes idle connections. To a
+ * <p>To protect the heap from callers that are not peers, it limits connections and buffered messages. To a
  * refused peer, the node appears to be down. Thread-safe.
  */
 final class RaftPortGuard implements GrpcServices.Customizer, ServerInterceptor {
@@ -95,6 +96,7 @@ final class RaftPortGuard implements GrpcServices.Customizer, ServerInterceptor 
     private final String self;
     private final Disk disk;
     private final AtomicLong refused = new AtomicLong();
+    private final RaftConnectionLimiter connections = new RaftConnectionLimiter();
     private volatile Predicate<InstallSnapshotRequestProto> isStale = chunk -> false;
     private volatile boolean isOpen;
 
@@ -116,6 +118,10 @@ final class RaftPortGuard implements GrpcServices.Customizer, ServerInterceptor 
         return isOpen;
     }
 
+    RaftConnectionLimiter connections() {
+        return connections;
+    }
+
     /** Returns the number of refused calls. */
     long refused() {
         return refused.get();
@@ -123,7 +129,9 @@ final class RaftPortGuard implements GrpcServices.Customizer, ServerInterceptor 
 
     @Override
     public NettyServerBuilder customize(NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) {
-        return builder.intercept(this)
+        return connections
+                .install(builder)
+                .intercept(this)
                 .addStreamTracerFactory(
                         new RaftBufferLimiter(Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP))
                 .decompressorRegistry(UNCOMPRESSED)
@@ -146,6 +154,11 @@ final class RaftPortGuard implements GrpcServices.Customizer, ServerInterceptor 
             refuse(call, Status.UNAVAILABLE.withDescription("this node is opening its logs"));
             return new ServerCall.Listener<>() {};
         }
+        connections
+                .admission()
+                .established(
+                        call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
+                        call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
         ServerCall<Q, A> answered = new DurableReplyCall<>(call);
         return new RequestFilter<>(answered, next.startCall(answered, headers));
     }

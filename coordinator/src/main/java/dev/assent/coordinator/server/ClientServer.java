@@ -2,6 +2,7 @@ package dev.assent.coordinator.server;
 
 import dev.assent.coordinator.security.NodeCertificates;
 import dev.assent.coordinator.session.MemoryBudget;
+import dev.assent.proto.net.ConnectionAdmission;
 import dev.assent.proto.v1.AdminServiceGrpc;
 import io.grpc.BindableService;
 import io.grpc.Codec;
@@ -76,6 +77,7 @@ public final class ClientServer {
     });
     private final HealthStatusManager health = new HealthStatusManager();
     private final Server server;
+private final ConnectionAdmission connections;
 
     /**
      * Builds the server without starting it. Its initial health status is NOT_SERVING.
@@ -93,7 +95,7 @@ public final class ClientServer {
                 ServerInterceptors.intercept(health.getHealthService(), new RequestSizeLimiter(Integer.MAX_VALUE));
         NettyServerBuilder builder = builder(
                 address, certificates.map(NodeCertificates::server).orElseGet(InsecureServerCredentials::create));
-        applyLimits(builder, limits);
+        this.connections = applyLimits(builder, limits);
         InboundBufferLimiter.install(builder, budget);
         builder.callExecutor(new AdminExecutorSupplier(admin));
         certificates.map(AuthorizationInterceptor::new).ifPresent(builder::intercept);
@@ -115,7 +117,7 @@ public final class ClientServer {
     }
 
     /** Applies the connection-level limits. */
-    private static void applyLimits(NettyServerBuilder builder, ConnectionLimits limits) {
+    private static ConnectionAdmission applyLimits(NettyServerBuilder builder, ConnectionLimits limits) {
         ConnectionLimiter connections = new ConnectionLimiter(limits);
         builder.channelFactory(() -> {
                     NioServerSocketChannel listening = new NioServerSocketChannel();
@@ -128,7 +130,14 @@ public final class ClientServer {
                 .maxConnectionIdle(limits.idle().toMillis(), TimeUnit.MILLISECONDS)
                 .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveTime(PERMITTED_KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-                .permitKeepAliveWithoutCalls(true);
+                .permitKeepAliveWithoutCalls(true)
+                .intercept(connections);
+        return connections.admission();
+    }
+
+    /** Returns the port's connection limits and their counters. */
+    public ConnectionAdmission connections() {
+        return connections;
     }
 
     private record AdminExecutorSupplier(Executor admin) implements ServerCallExecutorSupplier {

@@ -1,53 +1,65 @@
 package dev.assent.coordinator.server;
 
 import dev.assent.coordinator.session.MemoryBudget;
+import dev.assent.proto.net.ConnectionAdmission;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler.Sharable;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.net.SocketAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the number of open connections and installs a {@link ConnectionGuard} on each. Even an idle connection costs
- * memory and a file descriptor. Runs before gRPC in the pipeline of the listening socket.
+ * Applies {@link ConnectionAdmission} to the client port, and installs a {@link ConnectionGuard} on each connection.
+ * Runs before gRPC in the pipeline of the listening socket, and after authorization as an interceptor.
  */
 @Sharable
-final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
+final class ConnectionLimiter extends ChannelInboundHandlerAdapter implements ServerInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimiter.class);
 
-    private final int maxConnections;
+    private final ConnectionAdmission admission;
     private final MemoryBudget budget;
-    private final AtomicInteger open = new AtomicInteger();
-    private final AtomicBoolean isLimitLogged = new AtomicBoolean();
 
     ConnectionLimiter(ConnectionLimits limits) {
-        this.maxConnections = limits.maxConnections();
+        this.admission = new ConnectionAdmission(
+                limits.maxConnections(),
+                System::nanoTime,
+                reason -> LOG.warn("Dropping connections on the client port: reason={}", reason));
         this.budget = new MemoryBudget(limits.heldBytes());
+    }
+
+    ConnectionAdmission admission() {
+        return admission;
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object accepted) {
         Channel connection = (Channel) accepted;
-        if (open.get() >= maxConnections) {
-            if (isLimitLogged.compareAndSet(false, true)) {
-                LOG.warn("Connection limit reached, refusing new connections: limit={}", maxConnections);
-            }
+        SocketAddress remote = connection.remoteAddress();
+        // Bypass the pipeline, whose handlers would wait for the client in order to close gracefully.
+        Runnable close =
+                () -> connection.eventLoop().execute(() -> connection.unsafe().close(connection.voidPromise()));
+        if (!admission.admit(remote, close)) {
             connection.unsafe().closeForcibly();
             return;
         }
-        open.incrementAndGet();
-        var unused = connection.closeFuture().addListener(closed -> closed());
+        var unused = connection.closeFuture().addListener(closed -> admission.closed(remote));
         connection.pipeline().addLast(new ConnectionGuard(budget.open()));
         ctx.fireChannelRead(connection);
     }
 
-    private void closed() {
-        // Warn again only after usage has dropped to half, so that a reconnecting client cannot flood the log.
-        if (open.decrementAndGet() <= maxConnections / 2) {
-            isLimitLogged.set(false);
-        }
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        admission.established(
+                call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
+                call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
+        return next.startCall(call, headers);
     }
 }

@@ -2,13 +2,14 @@ package dev.assent.coordinator.server;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.assent.coordinator.session.MemoryBudget;
+import dev.assent.coordinator.util.FileDescriptors;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 
 /**
  * Limits on client connections.
  *
- * @param maxConnections the maximum number of open connections; further connections are closed immediately
+ * @param maxConnections the maximum number of open connections, at least 2
  * @param heldBytes the total memory for open calls and unread responses; a connection that uses little memory is still
  *     served above this limit
  * @param handshake the time allowed for the TLS and HTTP/2 handshakes
@@ -24,18 +25,13 @@ public record ConnectionLimits(int maxConnections, long heldBytes, Duration hand
         }
     }
 
-    /** Returns limits that fit in an eighth of the heap and in half of this process's file descriptors. */
+    /** Returns limits that fit in an eighth of the heap and in three eighths of this process's file descriptors. */
     public static ConnectionLimits forThisProcess() {
         long share = MemoryBudget.shareOfHeapBytes();
         // If file descriptors ran out, the Raft log could not open a segment and the node would stop.
-        long maxConnections = Math.min(share / MemoryBudget.FREE_BYTES, maxOpenFiles() / 2);
+        long maxConnections = Math.min(share / MemoryBudget.FREE_BYTES, FileDescriptors.limit() / 8 * 3);
         return new ConnectionLimits(
-                (int) Math.max(1, Math.min(maxConnections, Integer.MAX_VALUE)), share, HANDSHAKE, IDLE);
+                (int) Math.max(2, Math.min(maxConnections, Integer.MAX_VALUE)), share, HANDSHAKE, IDLE);
     }
 
-    private static long maxOpenFiles() {
-        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
-                ? system.getMaxFileDescriptorCount()
-                : Long.MAX_VALUE;
     }
-}

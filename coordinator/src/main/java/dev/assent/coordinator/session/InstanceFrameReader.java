@@ -64,6 +64,7 @@ final class InstanceFrameReader {
         return switch (frame.kind()) {
             case BLOCK_WANTED -> noticeFrame(frame, new Notice.IdRangeRequested());
             case BLOCK_RETURNED -> noticeFrame(frame, new Notice.IdRangeReturned(block(frame)));
+            case DRAINED -> noticeFrame(frame, new Notice.DrainReported(frame.term(), frame.seq(), frame.code() != 0));
             case ENLIST -> noticeFrame(frame, new Notice.Enlist(xid(frame), branch(frame), nanos(frame)));
             case VOTE ->
                 noticeFrame(frame, new Notice.Voted(xid(frame), branch(frame), vote(frame), calls(frame.calls())));

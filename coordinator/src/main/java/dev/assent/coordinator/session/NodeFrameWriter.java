@@ -49,6 +49,13 @@ final class NodeFrameWriter {
                     .seq(lease.idRange().number())
                     .millis(millis(lease.leaseNanos()))
                     .end();
+        } else if (command instanceof Command.Draining it) {
+            to.begin(Frame.Kind.DRAINING)
+                    .shard(shard)
+                    .term(it.term())
+                    .seq(it.step())
+                    .code(it.isPaused() ? 1 : 0)
+                    .end();
         } else if (command instanceof Command.EnlistAcknowledged it) {
             begin(to, Frame.Kind.ENLIST_ACKNOWLEDGED, it.xid(), it.branch()).end();
         } else if (command instanceof Command.EnlistRefused it) {

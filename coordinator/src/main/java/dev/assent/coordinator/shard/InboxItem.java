@@ -1,6 +1,7 @@
 package dev.assent.coordinator.shard;
 
 import dev.assent.protocol.coordinator.CoordinatorCore;
+import dev.assent.protocol.coordinator.Effect;
 import dev.assent.protocol.coordinator.Input;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +25,9 @@ sealed interface InboxItem {
 
     /** The Raft log failed. */
     record LogFailed(String cause) implements InboxItem {}
+
+    /** A request to drain the shard. The future completes with the result. */
+    record Drain(long timeoutNanos, CompletableFuture<Effect.Drained> result) implements InboxItem {}
 
     /** A read-only query of the core. */
     record Query<T>(ShardQuery<T> question, CompletableFuture<T> answer) implements InboxItem {

@@ -3,6 +3,7 @@ package dev.assent.coordinator.shard;
 import dev.assent.coordinator.fault.FaultHook;
 import dev.assent.coordinator.replication.LogListener;
 import dev.assent.protocol.coordinator.CoordinatorCore;
+import dev.assent.protocol.coordinator.Effect;
 import dev.assent.protocol.coordinator.Input;
 import dev.assent.protocol.coordinator.ShardIdentity;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -74,6 +76,24 @@ public final class ShardLoop implements ShardHandle, LogListener, AutoCloseable 
         CompletableFuture<T> answer = new CompletableFuture<>();
         offer(new InboxItem.Query<>(question, answer));
         return answer;
+    }
+
+    /**
+     * Pauses new transactions until none would abort in a leader change. The caller must then transfer the leadership
+     * or call {@link #cancelDrain}.
+     *
+     * @return a future that completes shortly after the timeout at the latest, even if the loop has stopped
+     */
+    public CompletableFuture<Effect.Drained> drain(Duration timeout) {
+        CompletableFuture<Effect.Drained> result = new CompletableFuture<>();
+        offer(new InboxItem.Drain(timeout.toNanos(), result));
+        return result.completeOnTimeout(
+                Effect.Drained.EMPTY, timeout.plusSeconds(2).toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Resumes new transactions after a drain. */
+    public void cancelDrain() {
+        offer(List.of(new Input.DrainCanceled()), () -> {});
     }
 
     @Override
@@ -223,6 +243,8 @@ public final class ShardLoop implements ShardHandle, LogListener, AutoCloseable 
         for (InboxItem item : items) {
             if (item instanceof InboxItem.Arrived arrived) {
                 arrived.done().run();
+            } else if (item instanceof InboxItem.Drain drain) {
+                drain.result().completeAsync(() -> Effect.Drained.EMPTY);
             } else if (item instanceof InboxItem.Query<?> asked) {
                 asked.answer().completeExceptionally(new ShardStoppedException(identity.shard()));
             }

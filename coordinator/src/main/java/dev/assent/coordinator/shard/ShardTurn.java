@@ -10,6 +10,7 @@ import dev.assent.protocol.fault.FaultPoint;
 import dev.assent.protocol.rpc.Answer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Runs one iteration of the shard loop: passes the inputs to the core and executes the effects. It has no thread or
@@ -29,6 +30,7 @@ final class ShardTurn {
     private final Batcher batcher;
     private final FaultProbe faults;
     private final List<Effect> outbox = new ArrayList<>();
+    private final List<CompletableFuture<Effect.Drained>> drains = new ArrayList<>();
     private long nowNanos;
     private int effectCount;
     private boolean isRaftLeader;
@@ -110,6 +112,9 @@ final class ShardTurn {
             isRaftLeader = false;
             stepDownAgainAtNanos = Long.MAX_VALUE;
             leadershipEnded();
+        } else if (item instanceof InboxItem.Drain drain) {
+            drains.add(drain.result());
+            feed(new Input.DrainRequested(drain.timeoutNanos()));
         } else if (item instanceof InboxItem.Query<?> asked) {
             asked.answerFrom(core, nowNanos);
         } else if (item instanceof InboxItem.LogFailed failed) {
@@ -213,6 +218,10 @@ final class ShardTurn {
         } else if (effect instanceof Effect.AnnounceReady ready) {
             readyTerm = ready.term();
             ports.commandSender().announceReady(ready.term());
+        } else if (effect instanceof Effect.Drained drained) {
+            // Complete asynchronously, so that the transfer cannot block the shard thread.
+            drains.forEach(result -> result.completeAsync(() -> drained));
+            drains.clear();
         } else if (effect instanceof Effect.StepDown) {
             batcher.clear();
             endReadiness();

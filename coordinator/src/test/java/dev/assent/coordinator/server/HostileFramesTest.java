@@ -10,8 +10,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
-import io.grpc.health.v1.HealthGrpc;
 import io.grpc.health.v1.HealthGrpc.HealthBlockingStub;
+import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
 import java.io.ByteArrayOutputStream;
@@ -233,21 +233,22 @@ class HostileFramesTest {
     }
 
     @Test
-    void excessConnectionsAreRefusedUntilOthersClose() throws Exception {
+    void connectionWithoutACallYieldsItsSlot() throws Exception {
         restart(new ConnectionLimits(2, HELD_BYTES, LONG, LONG));
         try (RawConnection second = RawConnection.open(node.port())) {
             assertThat(second.awaitFrame(Frame.SETTINGS)).isTrue();
-            try (RawConnection third = new RawConnection(node.port())) {
+            try (RawConnection third = RawConnection.open(node.port())) {
+                second.awaitEnd();
+                assertThat(third.awaitFrame(Frame.SETTINGS)).isTrue();
+
+                third.send(calls(0, 1, RawConnection.headers(WAITS)));
                 third.awaitEnd();
             }
-            assertHealthyWithinMemoryLimit();
         }
-        boolean isServed = false;
-        while (!isServed) {
-            try (RawConnection next = RawConnection.open(node.port())) {
-                isServed = next.awaitFrame(Frame.SETTINGS);
-            }
-        }
+        assertHealthyWithinMemoryLimit();
+        assertThat(node.connections().admittedCount())
+                .as("the honest client kept its connection")
+                .isEqualTo(3);
     }
 
     @Test

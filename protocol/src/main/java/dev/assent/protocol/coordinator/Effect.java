@@ -3,6 +3,7 @@ package dev.assent.protocol.coordinator;
 import dev.assent.api.InstanceId;
 import dev.assent.protocol.rpc.Answer;
 import dev.assent.protocol.rpc.Command;
+import java.util.List;
 
 /**
  * An action that a shard's core asks its driver to perform. The protocol tolerates any effect being repeated or lost.
@@ -30,4 +31,19 @@ public sealed interface Effect {
 
     /** Gives up the Raft leadership, because this shard loop cannot become ready in this term. */
     record StepDown() implements Effect {}
+
+    /**
+     * Ends a drain: the driver may transfer the leadership. Both values are empty unless the drain timed out.
+     *
+     * @param undecided the number of known transactions that the transfer aborts
+     * @param busy the instances that may have further open transactions
+     */
+    record Drained(int undecided, List<InstanceId> busy) implements Effect {
+        /** The result of a drain that leaves nothing to abort. */
+        public static final Drained EMPTY = new Drained(0, List.of());
+
+        public Drained {
+            busy = List.copyOf(busy);
+        }
+    }
 }

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -176,6 +177,11 @@ final class IdRangeLeases {
     /** Returns the number of open leases that the instance holds. */
     int countOf(InstanceId owner) {
         return counts.getOrDefault(owner, 0);
+    }
+
+    /** Returns a live view of the instances that hold open leases. */
+    Set<InstanceId> holders() {
+        return counts.keySet();
     }
 
     /** Returns the ranges whose leases are open. */

@@ -60,6 +60,12 @@ public sealed interface Input {
     /** An initiator or an operator sent a request to this shard. */
     record RequestReceived(RequestId id, Request request) implements Input {}
 
+    /** The node is about to transfer the leadership. {@link Effect.Drained} follows within the timeout. */
+    record DrainRequested(long timeoutNanos) implements Input {}
+
+    /** The transfer failed, so the shard must accept new transactions again. */
+    record DrainCanceled() implements Input {}
+
     /** The time reached {@link ShardCore#nextDeadlineNanos()}. */
     record Tick() implements Input {}
 }

@@ -42,6 +42,7 @@ final class LeaderState {
     private final IdRangeLeases leases;
     private final OutcomeRetention outcomeRetention;
     private final InstanceEventBatch instanceEvents;
+    private final ShardDrain drain;
     /** Heuristics of ended transactions whose records are appended but not yet applied. */
     private final Set<LogRecord.HeuristicFound> heuristicsInFlight = new LinkedHashSet<>();
 
@@ -60,6 +61,7 @@ final class LeaderState {
         this.leases = new IdRangeLeases(term, settings.leaseNanos());
         this.outcomeRetention = new OutcomeRetention(settings, term, nowNanos);
         this.instanceEvents = new InstanceEventBatch();
+        this.drain = new ShardDrain();
         this.settledHeuristics = new RecentlySettledHeuristics();
         timers.add(nowNanos + settings.forgetEveryNanos(), new TimerKey.OutcomeRetentionTimer(term));
     }
@@ -74,6 +76,7 @@ final class LeaderState {
         this.leases = other.leases.copy();
         this.outcomeRetention = other.outcomeRetention.copy();
         this.instanceEvents = other.instanceEvents.copy();
+        this.drain = other.drain.copy();
         this.heuristicsInFlight.addAll(other.heuristicsInFlight);
         this.settledHeuristics = other.settledHeuristics.copy();
         other.operators.forEach((record, waiting) -> operators.put(record, new ArrayList<>(waiting)));
@@ -90,11 +93,16 @@ final class LeaderState {
         return "Leader[term=" + term + ", " + transactions + ", " + leases + ", " + outcomeRetention + ", "
                 + instanceEvents
                 + ", heuristicsInFlight=" + heuristicsInFlight + ", " + settledHeuristics + ", operators=" + operators
+                + drain
                 + "]";
     }
 
     long term() {
         return term;
+    }
+
+    ShardDrain drain() {
+        return drain;
     }
 
     TransactionTable transactions() {
@@ -288,8 +296,15 @@ final class LeaderState {
         if (leases.countOf(instance) < MAX_LEASES_PER_INSTANCE) {
             IdRange idRange = leases.lease(instance, nowNanos);
             timers.add(nowNanos + settings.leaseNanos(), new TimerKey.IdRangeLeaseTimer());
+            // Only nested transactions may use this range during a pause, so the instance must learn of the pause
+            // first.
+            drain.inform(instance, term, out);
             out.add(new Send(instance, new Command.Lease(idRange, settings.leaseNanos())));
         }
+    }
+
+    Set<InstanceId> leaseHolders() {
+        return leases.holders();
     }
 
     void leaseReturned(InstanceId instance, IdRange idRange) {
@@ -309,6 +324,7 @@ final class LeaderState {
 
     void instanceReconnected(InstanceId instance, TransactionStepContext context, List<Effect> out) {
         instanceEvents.reconnected(instance);
+        drain.inform(instance, term, out);
         deliverInstanceEvents(context, out);
     }
 
@@ -337,6 +353,10 @@ final class LeaderState {
         if (transactions.isDue(xid, context.nowNanos())) {
             deliver(xid, new TransactionInput.TimerFired(), context, out);
         }
+    }
+
+    void setDrainTimer(long deadlineNanos) {
+        timers.add(deadlineNanos, new TimerKey.DrainTimer());
     }
 
     void expireLeases(long nowNanos) {

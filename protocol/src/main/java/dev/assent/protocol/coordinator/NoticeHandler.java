@@ -11,9 +11,9 @@ import dev.assent.protocol.coordinator.Transaction.Aborting;
 import dev.assent.protocol.coordinator.Transaction.Committing;
 import dev.assent.protocol.coordinator.Transaction.Ending;
 import dev.assent.protocol.rpc.BranchReport;
-import dev.assent.protocol.rpc.Command;
 import dev.assent.protocol.rpc.Command.Refusal;
 import dev.assent.protocol.rpc.Command.RowVerdict;
+import dev.assent.protocol.rpc.Command;
 import dev.assent.protocol.rpc.Notice;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +48,8 @@ final class NoticeHandler {
             acceptor(from, answered, context, out);
         } else if (notice instanceof Notice.IdRangeRequested) {
             leader.lease(from, context.nowNanos(), out);
+        } else if (notice instanceof Notice.DrainReported report) {
+            leader.drain().reported(from, report, leader, context, out);
         } else if (notice instanceof Notice.IdRangeReturned returned) {
             leader.leaseReturned(from, returned.idRange());
         }

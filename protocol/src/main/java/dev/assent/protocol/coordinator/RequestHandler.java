@@ -3,8 +3,8 @@ package dev.assent.protocol.coordinator;
 import dev.assent.api.BranchId;
 import dev.assent.api.TransactionId;
 import dev.assent.protocol.coordinator.Effect.Reply;
-import dev.assent.protocol.rpc.Answer;
 import dev.assent.protocol.rpc.Answer.Reason;
+import dev.assent.protocol.rpc.Answer;
 import dev.assent.protocol.rpc.Request;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +39,11 @@ final class RequestHandler {
 
     private void begin(RequestId id, Request.Begin begin, TransactionStepContext context, List<Effect> out) {
         if (begin.xid().isEmpty()) {
+            if (leader.drain().refusesBegin(leader, context, out)) {
+                String detail = "the shard's leader is about to change; retry, on any node";
+                out.add(new Reply(id, new Answer.Refused(Reason.DRAINING, 0, detail)));
+                return;
+            }
             if (refuseIfFull(id, leader.isFull(), out)) {
                 return;
             }

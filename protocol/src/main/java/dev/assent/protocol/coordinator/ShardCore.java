@@ -111,6 +111,12 @@ public final class ShardCore implements CoordinatorCore {
             becomeFollower(out);
             isAwaiting = true;
             out.add(new Append(new LeaderStarted(identity.node(), identity.loop())));
+        } else if (input instanceof Input.DrainRequested drain) {
+            leader.ifPresentOrElse(
+                    l -> l.drain().start(drain.timeoutNanos(), l, context(l, nowNanos), out),
+                    () -> out.add(Effect.Drained.EMPTY));
+        } else if (input instanceof Input.DrainCanceled) {
+            leader.ifPresent(l -> l.drain().cancel(l, context(l, nowNanos), out));
         } else if (input instanceof Input.LeadershipLost) {
             becomeFollower(out);
         }
@@ -241,6 +247,7 @@ public final class ShardCore implements CoordinatorCore {
         isAwaiting = false;
         leader.ifPresent(old -> old.transactions().entries().forEach(it -> history.termEnded(it, lastInputNanos)));
         leader.ifPresent(old -> old.waiting().forEach(request -> out.add(new Reply(request, notLeader(old.term())))));
+        leader.filter(old -> old.drain().isRunning()).ifPresent(old -> out.add(Effect.Drained.EMPTY));
         leader = Optional.empty();
     }
 
@@ -293,6 +300,8 @@ public final class ShardCore implements CoordinatorCore {
                 checkSessionLease(timer.instance(), nowNanos, out);
             } else if (key instanceof TimerKey.TransactionTimer timer && leader.isPresent()) {
                 leader.get().timerFired(timer.xid(), context(leader.get(), nowNanos), out);
+            } else if (key instanceof TimerKey.DrainTimer) {
+                leader.ifPresent(l -> l.drain().timerFired(l, context(l, nowNanos), out));
             } else if (key instanceof TimerKey.IdRangeLeaseTimer) {
                 leader.ifPresent(l -> l.expireLeases(nowNanos));
             } else if (key instanceof TimerKey.OutcomeRetentionTimer timer) {

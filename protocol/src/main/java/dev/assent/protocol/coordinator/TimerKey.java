@@ -16,4 +16,6 @@ sealed interface TimerKey {
 
     /** The end of the pause between instance event scans. Bound to one term. */
     record InstanceEventTimer(long term) implements TimerKey {}
+
+    record DrainTimer() implements TimerKey {}
 }

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -146,6 +147,12 @@ final class TransactionTable {
     /** Returns a live view of all entries, in the order in which they were opened. */
     Collection<Entry> entries() {
         return entries.values();
+    }
+
+    int count(Predicate<Transaction> condition) {
+        return (int) entries.values().stream()
+                .filter(entry -> condition.test(entry.transaction))
+                .count();
     }
 
     int size() {

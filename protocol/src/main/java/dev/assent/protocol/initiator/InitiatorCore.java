@@ -43,10 +43,23 @@ public final class InitiatorCore {
     private final Map<Long, Waiting> waiting = new LinkedHashMap<>();
     private final Map<TransactionId, Answer> settled = new LinkedHashMap<>();
     private final OutcomeQueries outcomes;
+    private final DrainingShards drains;
     private long nowNanos = Long.MIN_VALUE;
 
-    /** A caller that waits for an xid. */
-    private record Waiting(long timeoutNanos, long deadlineNanos) {}
+    /**
+     * A caller that waits for an xid.
+     *
+     * @param blockedNanos the time from which it makes paused shards resume
+     */
+    private record Waiting(long timeoutNanos, long deadlineNanos, long blockedNanos, boolean isNested) {
+        static Waiting of(InitiatorInput.BeginRequested begin, long nowNanos) {
+            return new Waiting(
+                    begin.timeoutNanos(),
+                    DeadlineQueue.after(nowNanos, begin.maxWaitNanos()),
+                    DeadlineQueue.after(nowNanos, Math.min(DrainingShards.MAX_WAIT_NANOS, begin.maxWaitNanos() / 2)),
+                    begin.isNested());
+        }
+    }
 
     /**
      * Creates a core without leases.
@@ -62,6 +75,7 @@ public final class InitiatorCore {
         this.leases = new XidAllocator(cluster, settings, salt);
         this.open = new OpenTransactionTable(settings, salt);
         this.outcomes = new OutcomeQueries(settings, salt);
+        this.drains = new DrainingShards();
     }
 
     private InitiatorCore(InitiatorCore other) {
@@ -73,6 +87,7 @@ public final class InitiatorCore {
         this.waiting.putAll(other.waiting);
         this.settled.putAll(other.settled);
         this.outcomes = other.outcomes.copy();
+        this.drains = other.drains.copy();
         this.nowNanos = other.nowNanos;
     }
 
@@ -86,9 +101,7 @@ public final class InitiatorCore {
         List<InitiatorEffect> effects = new ArrayList<>();
         if (input instanceof InitiatorInput.BeginRequested requested) {
             leases.activate();
-            waiting.put(
-                    requested.token(),
-                    new Waiting(requested.timeoutNanos(), DeadlineQueue.after(now, requested.maxWaitNanos())));
+            waiting.put(requested.token(), Waiting.of(requested, now));
         } else if (input instanceof InitiatorInput.XidExposed exposed) {
             open.exposed(exposed.xid());
         } else if (input instanceof InitiatorInput.CommitRequested requested) {
@@ -103,12 +116,17 @@ public final class InitiatorCore {
             leases.leased(leased.shard(), leased.lease(), now);
         } else if (input instanceof InitiatorInput.Answered answered) {
             answered(answered.number(), answered.answer(), effects);
+        } else if (input instanceof InitiatorInput.DrainAnnounced drain) {
+            if (drain.message().term() >= leases.term(drain.shard())) {
+                drains.received(drain.shard(), drain.message());
+            }
         } else if (input instanceof InitiatorInput.LeaderReady ready) {
             leaderReady(ready.shard(), ready.term(), effects);
         } else {
             tick(effects);
         }
         assignXids(effects);
+        drains.reportDrained(open, now, effects);
         effects.addAll(leases.refill(now));
         return effects;
     }
@@ -118,7 +136,7 @@ public final class InitiatorCore {
         long next = Math.min(
                 open.nextDeadlineNanos(), Math.min(outcomes.nextDeadlineNanos(), leases.nextDeadlineNanos(nowNanos)));
         for (Waiting caller : waiting.values()) {
-            next = Math.min(next, caller.deadlineNanos());
+            next = Math.min(next, Math.min(caller.deadlineNanos(), drains.blockedReportNanos(caller.blockedNanos())));
         }
         return next;
     }
@@ -141,7 +159,7 @@ public final class InitiatorCore {
                 text.append("\nwaiting ").append(token).append(' ').append(caller));
         settled.forEach((xid, answer) ->
                 text.append("\nsettled ").append(xid).append(' ').append(answer));
-        return text.append('\n').append(outcomes).toString();
+        return text.append('\n').append(outcomes).append(drains).toString();
     }
 
     // ---- beginning ----
@@ -149,22 +167,31 @@ public final class InitiatorCore {
     /** Assigns the available xids, first to stale transactions and then to waiting callers in order. */
     private void assignXids(List<InitiatorEffect> effects) {
         while (open.hasStale()) {
-            Optional<TransactionId> fresh = leases.take(nowNanos);
+            // A stale xid cannot commit at all, so even a paused shard is better.
+            Optional<TransactionId> fresh =
+                    leases.take(drains::isOpen, nowNanos).or(() -> leases.take(any -> true, nowNanos));
             if (fresh.isEmpty()) {
                 return;
             }
             effects.add(open.replaceXid(fresh.get()));
         }
-        while (!waiting.isEmpty()) {
-            Optional<TransactionId> fresh = leases.take(nowNanos);
+        if (waiting.isEmpty()) {
+            return;
+        }
+        // With every shard paused, the drain waits for the transaction around a nested one, and so for that one too.
+        boolean isNestedOnly = drains.isAnyPaused() && !leases.hasShard(drains::isOpen);
+        for (var callers = waiting.entrySet().iterator(); callers.hasNext(); ) {
+            Map.Entry<Long, Waiting> caller = callers.next();
+            if (isNestedOnly && !caller.getValue().isNested()) {
+                continue;
+            }
+            Optional<TransactionId> fresh = leases.take(shard -> isNestedOnly || drains.isOpen(shard), nowNanos);
             if (fresh.isEmpty()) {
                 return;
             }
-            long token = waiting.keySet().iterator().next();
-            Waiting caller = waiting.remove(token);
-            long timeout = caller == null ? 0 : caller.timeoutNanos();
-            open.begun(fresh.get(), timeout, nowNanos);
-            effects.add(new Begun(token, fresh.get()));
+            open.begun(fresh.get(), caller.getValue().timeoutNanos(), nowNanos);
+            effects.add(new Begun(caller.getKey(), fresh.get()));
+            callers.remove();
         }
     }
 
@@ -224,7 +251,7 @@ public final class InitiatorCore {
         if (answer instanceof Answer.Refused refused) {
             return switch (refused.reason()) {
                 case FOREIGN, INVALID, WRONG_SHARD -> true;
-                case NOT_LEADER, STALE_BEGIN, TOO_MANY_TRANSACTIONS, NOT_APPLICABLE -> false;
+                case NOT_LEADER, STALE_BEGIN, TOO_MANY_TRANSACTIONS, DRAINING, NOT_APPLICABLE -> false;
             };
         }
         return !(answer instanceof Answer.Pending || answer instanceof Answer.Begun || answer instanceof Answer.Done);
@@ -286,6 +313,7 @@ public final class InitiatorCore {
             return;
         }
         leases.leaderReady(shard, term, nowNanos);
+        drains.leaderReady(shard, term);
         effects.addAll(open.leaderReady(shard, term, nowNanos));
         effects.addAll(outcomes.leaderReady(shard, nowNanos));
     }
@@ -302,6 +330,8 @@ public final class InitiatorCore {
             if (nowNanos >= caller.getValue().deadlineNanos()) {
                 waiting.remove(caller.getKey());
                 effects.add(new InitiatorEffect.BeginFailed(caller.getKey()));
+            } else if (nowNanos >= drains.blockedReportNanos(caller.getValue().blockedNanos())) {
+                drains.reportBlocked(nowNanos, effects);
             }
         }
     }

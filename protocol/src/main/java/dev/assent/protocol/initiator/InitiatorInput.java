@@ -16,8 +16,15 @@ public sealed interface InitiatorInput {
      * @param token identifies the caller, which receives {@code Begun} or {@code BeginFailed}
      * @param timeoutNanos the transaction's timeout
      * @param maxWaitNanos how long the caller waits if no xid is available
+     * @param isNested whether another transaction waits for this one, which therefore must not wait for a drain
      */
-    record BeginRequested(long token, long timeoutNanos, long maxWaitNanos) implements InitiatorInput {}
+    record BeginRequested(long token, long timeoutNanos, long maxWaitNanos, boolean isNested)
+            implements InitiatorInput {
+        /** Creates the input for a transaction that is not nested. */
+        public BeginRequested(long token, long timeoutNanos, long maxWaitNanos) {
+            this(token, timeoutNanos, maxWaitNanos, false);
+        }
+    }
 
     /**
      * Other code now knows the xid and may use, log or propagate it, so the xid can no longer be replaced. The
@@ -45,6 +52,9 @@ public sealed interface InitiatorInput {
 
     /** An ID range lease arrived. */
     record Leased(int shard, Command.Lease lease) implements InitiatorInput {}
+
+    /** The shard's leader paused or resumed new transactions. */
+    record DrainAnnounced(int shard, Command.Draining message) implements InitiatorInput {}
 
     /** An answer arrived. */
     record Answered(long number, Answer answer) implements InitiatorInput {}

@@ -65,6 +65,18 @@ final class OpenTransactionTable {
         return transaction != null && transaction.stage() == Stage.ENDING;
     }
 
+    /**
+     * Returns whether a transaction of the term can still commit and has not requested that. The leader knows those
+     * that have, because their requests precede any later message.
+     */
+    boolean hasRunning(int shard, long term, long nowNanos) {
+        return open.values().stream()
+                .anyMatch(it -> it.stage() != Stage.ENDING
+                        && it.xid().shard() == shard
+                        && it.xid().term() == term
+                        && nowNanos < it.expiresNanos());
+    }
+
     boolean hasStale() {
         return !stale.isEmpty();
     }

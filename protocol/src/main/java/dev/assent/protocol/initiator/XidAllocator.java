@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -221,13 +222,18 @@ final class XidAllocator {
         known.nextRequestNanos = nowNanos;
     }
 
-    /** Allocates the next xid, rotating over the shards. */
-    Optional<TransactionId> take(long nowNanos) {
+    /** Returns whether a shard with a known leader matches. */
+    boolean hasShard(IntPredicate condition) {
+        return shards.keySet().stream().anyMatch(condition::test);
+    }
+
+    /** Allocates the next xid, rotating over the usable shards. */
+    Optional<TransactionId> take(IntPredicate isUsable, long nowNanos) {
         for (int tried = 0; tried < shards.size(); tried++) {
             Map.Entry<Integer, Shard> next = shards.higherEntry(lastUsedShard);
             Map.Entry<Integer, Shard> turn = next == null ? shards.firstEntry() : next;
             lastUsedShard = turn.getKey();
-            Lease taken = turn.getValue().take(nowNanos);
+            Lease taken = isUsable.test(lastUsedShard) ? turn.getValue().take(nowNanos) : null;
             if (taken != null) {
                 return Optional.of(xidOf(taken));
             }

@@ -66,6 +66,8 @@ public sealed interface Answer {
         STALE_BEGIN,
         /** The shard has reached its limit of open transactions. */
         TOO_MANY_TRANSACTIONS,
+        /** The leader begins no transactions, because it is about to transfer its leadership. */
+        DRAINING,
         /** The operator's request does not apply to the current state of the transaction. */
         NOT_APPLICABLE
     }

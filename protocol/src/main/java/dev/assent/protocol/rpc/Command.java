@@ -12,6 +12,14 @@ public sealed interface Command {
     /** Leases an ID range for new transactions. The instance must return the range within {@code leaseNanos}. */
     record Lease(IdRange idRange, long leaseNanos) implements Command {}
 
+    /**
+     * The leader pauses or resumes new transactions, because it is about to transfer its leadership. The response to a
+     * pause is {@link Notice.DrainReported}.
+     *
+     * @param step grows with each pause and resumption within the term
+     */
+    record Draining(long term, long step, boolean isPaused) implements Command {}
+
     /** The branch is enlisted and may prepare. */
     record EnlistAcknowledged(TransactionId xid, BranchId branch) implements Command, BranchMessage {}
 

@@ -14,6 +14,14 @@ public sealed interface Notice {
     record IdRangeReturned(IdRange idRange) implements Notice {}
 
     /**
+     * Responds to the pause of a {@link Command.Draining}.
+     *
+     * @param isBlocked true if a caller has waited too long and the leader should resume; false if the instance has no
+     *     open transaction of the term, and begins none during this pause
+     */
+    record DrainReported(long term, long step, boolean isBlocked) implements Notice {}
+
+    /**
      * Enlists a new branch. The response is {@link Command.EnlistAcknowledged} or {@link Command.EnlistRefused}.
      *
      * @param timeoutNanos the remaining timeout as the branch knows it, used if this message opens the transaction; 0

@@ -49,6 +49,8 @@ class BranchTransitionTableTest {
             "the core only reports it to the leader",
             BranchInput.FencesListed.class,
             "is about TCC branches",
+            Command.Draining.class,
+            "is for the initiator",
             Command.Lease.class,
             "is for the initiator",
             Command.RowAnswer.class,

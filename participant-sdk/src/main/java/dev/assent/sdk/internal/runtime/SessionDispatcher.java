@@ -225,6 +225,9 @@ public final class SessionDispatcher implements SessionListener {
         driversIfOpen().ifPresent(current -> {
             if (command instanceof Command.Lease lease) {
                 current.initiator().onLease(shard, lease);
+            } else if (command instanceof Command.Draining draining) {
+
+                current.initiator().onDraining(shard, draining);
             } else {
                 commands.pass(command, current::dispatch);
             }

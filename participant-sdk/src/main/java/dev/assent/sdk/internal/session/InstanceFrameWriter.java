@@ -31,6 +31,13 @@ final class InstanceFrameWriter {
                     .term(it.idRange().term())
                     .seq(it.idRange().number())
                     .end();
+        } else if (notice instanceof Notice.DrainReported it) {
+            to.begin(Frame.Kind.DRAINED)
+                    .shard(shard)
+                    .term(it.term())
+                    .seq(it.step())
+                    .code(it.isBlocked() ? 1 : 0)
+                    .end();
         } else if (notice instanceof Notice.Enlist it) {
             begin(to, Frame.Kind.ENLIST, it.xid(), it.branch())
                     .millis(millis(it.timeoutNanos()))

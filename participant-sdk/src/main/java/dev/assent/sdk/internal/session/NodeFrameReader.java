@@ -65,6 +65,8 @@ final class NodeFrameReader {
         return switch (frame.kind()) {
             case LEADING -> new NodeFrame.Leading(shard(frame), term(frame.term(), 1));
             case LEASE -> commandFrame(frame, new Command.Lease(block(frame), nanos(frame)));
+            case DRAINING ->
+                commandFrame(frame, new Command.Draining(term(frame.term(), 1), frame.seq(), frame.code() == 1));
             case ENLIST_ACKNOWLEDGED -> commandFrame(frame, new Command.EnlistAcknowledged(xid(frame), branch(frame)));
             case ENLIST_REFUSED ->
                 commandFrame(frame, new Command.EnlistRefused(xid(frame), branch(frame), refusal(frame)));

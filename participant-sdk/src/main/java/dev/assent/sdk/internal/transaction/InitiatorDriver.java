@@ -104,17 +104,19 @@ public final class InitiatorDriver {
      *
      * @param timeout the transaction timeout
      * @param beginTimeout the maximum wait for a transaction ID if none is leased
+     * @param isNested whether the caller runs inside another transaction
      * @return the ID, or empty if no ID was available in time. A caller that stops waiting must cancel or complete the
      *     future, so that a transaction that begins later is rolled back
      */
-    public CompletableFuture<Optional<ProvisionalTransactionId>> begin(Duration timeout, Duration beginTimeout) {
+    public CompletableFuture<Optional<ProvisionalTransactionId>> begin(
+            Duration timeout, Duration beginTimeout, boolean isNested) {
         if (isStopping) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         long token = nextToken.getAndIncrement();
         CompletableFuture<Optional<ProvisionalTransactionId>> begun = new CompletableFuture<>();
         pendingBegins.put(token, begun);
-        driver.submit(new InitiatorInput.BeginRequested(token, timeout.toNanos(), beginTimeout.toNanos()));
+        driver.submit(new InitiatorInput.BeginRequested(token, timeout.toNanos(), beginTimeout.toNanos(), isNested));
         return begun;
     }
 
@@ -283,6 +285,11 @@ public final class InitiatorDriver {
     /** Handles a leased range of transaction IDs. */
     public void onLease(int shard, Command.Lease lease) {
         driver.submit(new InitiatorInput.Leased(shard, lease));
+    }
+
+    /** Handles a leader's request to pause or resume new transactions. */
+    public void onDraining(int shard, Command.Draining message) {
+        driver.submit(new InitiatorInput.DrainAnnounced(shard, message));
     }
 
     /** Handles the answer to a request. */

@@ -192,13 +192,17 @@ public final class TransactionEngine {
         CompletableFuture<Permit> admitted = TransactionContext.current().isPresent()
                 ? CompletableFuture.completedFuture(throttle.exempt())
                 : throttle.admit(CallSite::ofCaller);
-        return admitted.thenCompose(permit -> begin(new Role.Initiator(completer, options, isManaged, permit)));
+        boolean isNested = TransactionContext.isAwaitedByTransaction();
+        return admitted.thenCompose(
+                permit -> begin(new Role.Initiator(completer, options, isManaged, permit), isNested));
     }
 
-    private CompletableFuture<DefaultGlobalTransaction> begin(Role.Initiator role) {
+    private CompletableFuture<DefaultGlobalTransaction> begin(Role.Initiator role, boolean isNested) {
         TransactionOptions options = role.options();
         Optional<InitiatorDriver> known = initiators.ifKnown();
-        return (known.isPresent() ? acquireId(known.get(), options.timeout()) : connectAndAcquireId(options.timeout()))
+        return (known.isPresent()
+                        ? acquireId(known.get(), options.timeout(), isNested)
+                        : connectAndAcquireId(options.timeout(), isNested))
                 .thenApply(begun -> createHandle(begun.orElseThrow(this::unavailable), role))
                 .whenComplete((transaction, failure) -> {
                     if (failure != null) {
@@ -216,20 +220,24 @@ public final class TransactionEngine {
     }
 
     /** Waits until the cluster is known, then acquires a transaction ID. */
-    private CompletableFuture<Optional<ProvisionalTransactionId>> connectAndAcquireId(Duration timeout) {
+    private CompletableFuture<Optional<ProvisionalTransactionId>> connectAndAcquireId(
+            Duration timeout, boolean isNested) {
         CompletableFuture<Optional<InitiatorDriver>> driver =
                 initiators.whenKnown().thenApply(Optional::of);
         return TransactionCompleter.withTimeout(driver, timeouts.begin, Optional.empty())
                 .thenCompose(made -> made.isEmpty()
                         ? CompletableFuture.completedFuture(Optional.<ProvisionalTransactionId>empty())
-                        : acquireId(made.get(), timeout));
+                        : acquireId(made.get(), timeout, isNested));
     }
 
-    private CompletableFuture<Optional<ProvisionalTransactionId>> acquireId(InitiatorDriver driver, Duration timeout) {
+    private CompletableFuture<Optional<ProvisionalTransactionId>> acquireId(
+            InitiatorDriver driver, Duration timeout, boolean isNested) {
         // The driver applies the same timeout itself. If it begins a transaction after this backstop fires, it rolls
         // that transaction back.
         return TransactionCompleter.withTimeout(
-                driver.begin(timeout, timeouts.begin), timeouts.begin.plus(BEGIN_TIMEOUT_MARGIN), Optional.empty());
+                driver.begin(timeout, timeouts.begin, isNested),
+                timeouts.begin.plus(BEGIN_TIMEOUT_MARGIN),
+                Optional.empty());
     }
 
     private DefaultGlobalTransaction createHandle(ProvisionalTransactionId xid, Role.Initiator role) {

@@ -77,7 +77,7 @@ class InitiatorDriverTest {
     @Test
     void noTransactionBeginsAfterStop() {
         CompletableFuture<Optional<ProvisionalTransactionId>> begun =
-                driver.begin(Duration.ofSeconds(30), Duration.ofSeconds(5));
+                driver.begin(Duration.ofSeconds(30), Duration.ofSeconds(5), false);
         driver.stop();
         replies.add(new InitiatorEffect.Begun(0, XID));
         driver.start();
@@ -90,7 +90,7 @@ class InitiatorDriverTest {
     @Test
     void noTransactionRestartsAfterStop() {
         replies.add(new InitiatorEffect.Begun(0, XID));
-        ProvisionalTransactionId begun = driver.begin(Duration.ofSeconds(30), Duration.ofSeconds(5))
+        ProvisionalTransactionId begun = driver.begin(Duration.ofSeconds(30), Duration.ofSeconds(5), false)
                 .join()
                 .orElseThrow();
         driver.stop();

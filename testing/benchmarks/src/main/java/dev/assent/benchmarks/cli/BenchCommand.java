@@ -32,7 +32,13 @@ import picocli.CommandLine.Option;
             "",
             "Exits with 0 only if every transaction committed."
         },
-        subcommands = {DatabaseCommand.class, FailoverCommand.class, MicroCommand.class, OverloadCommand.class},
+        subcommands = {
+            DatabaseCommand.class,
+            FailoverCommand.class,
+            MicroCommand.class,
+            OverloadCommand.class,
+            RestartCommand.class
+        },
         footer = {"", "Example:", "  ./assent bench --callers blocking --threads 64 --warm-up 60 --seconds 30 --json"})
 public final class BenchCommand extends Command {
     /** The values of {@code --answer}: the point at which a commit returns. */

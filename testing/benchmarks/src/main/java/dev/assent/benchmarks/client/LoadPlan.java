@@ -73,7 +73,8 @@ public record LoadPlan(
         return TransactionOptions.timeout(Duration.ofSeconds(30)).withReturnAfter(answerWhen);
     }
 
-    private static void requireInRange(String what, int value, int min, int max) {
+    /** Throws an {@link IllegalArgumentException} that names the value unless it is in the range. */
+    public static void requireInRange(String what, int value, int min, int max) {
         if (value < min || value > max) {
             throw new IllegalArgumentException(what + " must be " + min + " to " + max + ", not " + value);
         }

@@ -65,10 +65,8 @@ public final class FailoverRun {
             return Collections.min(gapMillis);
         }
 
-        /** Returns the median. For an even count, returns the mean of the two middle values, rounded down. */
         public long medianMillis() {
-            List<Long> sorted = gapMillis.stream().sorted().toList();
-            return (sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2;
+            return median(gapMillis);
         }
 
         public long maxMillis() {
@@ -121,7 +119,7 @@ public final class FailoverRun {
         long gap = Await.value("the first commit after kill " + kill, TIMEOUT, this::gapNanos);
         killedNanos.set(NONE);
         cluster.startNode(leader, JvmOptions.PRODUCTION);
-        Await.that("the killed node has rejoined the cluster", TIMEOUT, () -> hasCaughtUp(cluster, leader));
+        Await.that("the killed node has rejoined the cluster", TIMEOUT, () -> RestartRun.hasCaughtUp(cluster, leader));
         runLoad("Kill " + kill + " of " + kills, plan.seconds());
         return Duration.ofNanos(gap).toMillis();
     }
@@ -131,16 +129,10 @@ public final class FailoverRun {
         return first == NONE ? Optional.empty() : Optional.of(first - killedNanos.get());
     }
 
-    /** Returns whether the node has caught up with the leader's applied index. */
-    private static boolean hasCaughtUp(ProcessCluster cluster, int node) {
-        Optional<Long> leaderIndex = cluster.leaderOf(0).flatMap(leader -> applied(cluster, leader));
-        return leaderIndex.isPresent() && applied(cluster, node).orElse(0L) >= leaderIndex.get();
-    }
-
-    private static Optional<Long> applied(ProcessCluster cluster, int node) {
-        return cluster.shardsOf(node).stream()
-                .findFirst()
-                .map(shard -> shard.progress().appliedIndex());
+    /** Returns the median. For an even count, returns the mean of the two middle values, rounded down. */
+    static long median(List<Long> values) {
+        List<Long> sorted = values.stream().sorted().toList();
+        return (sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2;
     }
 
     private void runLoad(String what, int seconds) {

@@ -56,7 +56,7 @@ public enum CoreStateMachine {
                     "Unknown"),
             branchInputs()),
     /** An initiator, by whether callers wait for IDs. */
-    BEGINNING(List.of("IDLE", "WAITING"), List.of("BeginRequested", "Leased", "LeaderReady", "Tick")),
+    BEGINNING(List.of("IDLE", "WAITING"), List.of("BeginRequested", "Leased", "LeaderReady", "DrainAnnounced", "Tick")),
     /** A transaction as an initiator sees it: one that it began, queries, or has cached the outcome of. */
     BEGUN(
             List.of("UNEXPOSED", "OPENED", "EXPOSED", "STALE", "ENDING", "ASKED", "SETTLED", "UNKNOWN"),
@@ -124,7 +124,10 @@ public enum CoreStateMachine {
     }
 
     private static List<String> initiatorInputs() {
-        Set<Class<?>> others = Set.of(InitiatorInput.BeginRequested.class, InitiatorInput.Answered.class);
+        Set<Class<?>> others = Set.of(
+                InitiatorInput.BeginRequested.class,
+                InitiatorInput.DrainAnnounced.class,
+                InitiatorInput.Answered.class);
         List<String> inputs = names(InitiatorInput.class, type -> !others.contains(type));
         inputs.addAll(names(Answer.class, type -> true));
         return List.copyOf(inputs);

@@ -6,7 +6,7 @@ public enum FaultKind {
     NODE_CRASH(0, 0),
     /** A node crashes between two steps that have no fault point. */
     NODE_CRASH_AT_STEP(500, 5_000),
-    /** A node stops gracefully: it transfers its leaderships, closes and restarts. */
+    /** A node stops gracefully: it drains its shards, transfers their leaderships, closes and restarts. */
     NODE_STOPPED(0, 0),
     /** A participant crashes, and may restart. */
     PROCESS_CRASH(0, 0),
@@ -111,7 +111,9 @@ public enum FaultKind {
     /** A transport retries a call, possibly at another instance. */
     CALL_REPEATED(10_000, 100_000),
     /** A business call fails. */
-    CALL_FAILED(10_000, 80_000);
+    CALL_FAILED(10_000, 80_000),
+    /** An operator transfers a leadership: the leader drains its shard, and the transfer then succeeds or fails. */
+    LEADERSHIP_TRANSFERRED(0, 0);
 
     private final int rarePerMillion;
     private final int frequentPerMillion;

@@ -216,6 +216,9 @@ final class ParticipantInstance extends Actor {
         if (command instanceof Command.Lease lease) {
             initiators.leased(shard, lease);
             return true;
+        } else if (command instanceof Command.Draining draining) {
+            initiators.draining(shard, draining);
+            return true;
         }
         return branches.onCommand(command);
     }

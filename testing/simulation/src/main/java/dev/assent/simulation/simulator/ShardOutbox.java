@@ -74,7 +74,7 @@ final class ShardOutbox {
     }
 
     private void executeAtFaultPoint(Effect effect) {
-        Kind effectKind = effect instanceof Effect.StepDown
+        Kind effectKind = effect instanceof Effect.StepDown || effect instanceof Effect.Drained
                 ? Kind.PROCEEDS
                 : thread.atPointOrStep(ShardLoopFaultPoints.before(effect), effect);
         if (effectKind.isHalt()) {
@@ -110,6 +110,8 @@ final class ShardOutbox {
                 model.goals.reach(CoverageGoal.LEADER_CHANGED_AFTER_DECISION);
             }
             node.announceReady(shard, ready.term());
+        } else if (effect instanceof Effect.Drained drained) {
+            node.drained(replica, drained);
         } else if (effect instanceof Effect.StepDown) {
             stepsDown.run();
         }

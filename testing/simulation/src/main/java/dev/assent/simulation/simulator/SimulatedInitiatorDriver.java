@@ -111,6 +111,10 @@ final class SimulatedInitiatorDriver implements InitiatorApi {
         give(new InitiatorInput.Leased(shard, lease));
     }
 
+    void draining(int shard, Command.Draining message) {
+        give(new InitiatorInput.DrainAnnounced(shard, message));
+    }
+
     void answered(long number, Answer answer) {
         model.trace(process, () -> "receives answer #" + number + " " + answer);
         give(new InitiatorInput.Answered(number, answer));

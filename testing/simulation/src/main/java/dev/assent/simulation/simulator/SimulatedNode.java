@@ -1,6 +1,7 @@
 package dev.assent.simulation.simulator;
 
 import dev.assent.api.InstanceId;
+import dev.assent.protocol.coordinator.Effect;
 import dev.assent.protocol.coordinator.Input;
 import dev.assent.protocol.coordinator.RequestId;
 import dev.assent.protocol.fault.FaultPoint;
@@ -24,6 +25,8 @@ final class SimulatedNode extends Actor {
     private boolean isLogBroken;
     private boolean isEnding;
     private boolean isStopRequested;
+    private boolean isDrainingToStop;
+    private final Set<ShardReplica> draining = new LinkedHashSet<>();
     /** The replicas that led when the stop was requested and that have no successor yet. */
     private final Set<ShardReplica> toHandOver = new LinkedHashSet<>();
 
@@ -74,11 +77,44 @@ final class SimulatedNode extends Actor {
         }
     }
 
-    /** Stops the node gracefully: it transfers its leaderships and exits a while later. */
+    /** Stops the node gracefully: it drains its shards, transfers their leaderships and exits a while later. */
     void stopGracefully() {
-        if (isEnding) {
-            return;
+        if (!isEnding && !isDrainingToStop) {
+            isDrainingToStop = true;
+            Arrays.stream(replicas).forEach(this::drain);
         }
+    }
+
+    /** Drains a shard, and then tries to transfer its leadership. */
+    void drain(ShardReplica replica) {
+        long timeoutMillis = model.random.between(RandomPurpose.TIMED_FAULT, rng, 0, 8_000);
+        draining.add(replica);
+        replica.shardLoop.offer(new Input.DrainRequested(timeoutMillis * ModelParameters.MILLI));
+    }
+
+    /** Handles the end of a drain. */
+    void drained(ShardReplica replica, Effect.Drained result) {
+        model.trace(this, () -> "has drained shard " + replica.group.shard + ": " + result);
+        draining.remove(replica);
+        if (isDrainingToStop) {
+            if (draining.isEmpty() && !isEnding) {
+                handOverAndExit();
+            }
+        } else if (replica.actsAsLeader()) {
+            if (model.random.chance(RandomPurpose.TIMED_FAULT, rng, 70)) {
+                replica.requestYield();
+                replica.group.electSoon(0, 50);
+            }
+            // The transfer may fail.
+            model.after(ModelParameters.SECOND, this, () -> {
+                if (draining.isEmpty() && !isDrainingToStop) {
+                    replica.shardLoop.offer(new Input.DrainCanceled());
+                }
+            });
+        }
+    }
+
+    private void handOverAndExit() {
         model.trace(this, () -> "begins to stop");
         isStopRequested = true;
         for (ShardReplica replica : replicas) {
@@ -142,7 +178,7 @@ final class SimulatedNode extends Actor {
 
     /** Returns whether the node is about to exit. */
     boolean isEnding() {
-        return isEnding;
+        return isEnding || isDrainingToStop;
     }
 
     boolean isLogBroken() {

@@ -113,6 +113,12 @@ final class TimedFaults {
                     group.electSoon(0, 50);
                 }
             }
+            case LEADERSHIP_TRANSFERRED -> {
+                ShardReplica leader = pick(model.groups, rng).leader();
+                if (leader != null) {
+                    leader.node.drain(leader);
+                }
+            }
             case LEADERSHIP_REGAINED -> {
                 ShardReplica leader = pick(model.groups, rng).leader();
                 if (leader != null) {

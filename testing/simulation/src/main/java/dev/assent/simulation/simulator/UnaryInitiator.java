@@ -121,6 +121,7 @@ final class UnaryInitiator implements InitiatorApi {
     private static boolean isFinal(Answer answer) {
         if (answer instanceof Answer.Refused refused) {
             return refused.reason() != Answer.Reason.NOT_LEADER
+                    && refused.reason() != Answer.Reason.DRAINING
                     && refused.reason() != Answer.Reason.TOO_MANY_TRANSACTIONS;
         }
         return !(answer instanceof Answer.Pending);

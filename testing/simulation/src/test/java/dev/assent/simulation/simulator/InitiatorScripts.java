@@ -154,6 +154,7 @@ final class InitiatorScripts {
             case "OutcomeRequested" -> new InitiatorInput.OutcomeRequested(OWN);
             case "Leased" -> new InitiatorInput.Leased(0, new Command.Lease(new IdRange(TERM, 0), LEASE_NANOS));
             case "LeaderReady" -> new InitiatorInput.LeaderReady(0, TERM + 1);
+            case "DrainAnnounced" -> new InitiatorInput.DrainAnnounced(0, new Command.Draining(TERM, 1, true));
             case "Tick" -> new InitiatorInput.Tick();
             default -> new InitiatorInput.Answered(question, answer(name));
         };

@@ -59,6 +59,9 @@ final class ShardScripts {
             case "SessionOpened" -> shard.opens(P, "a");
             case "SessionRenewed" -> shard.on(new Input.SessionRenewed(P));
             case "SessionClosed" -> shard.on(new Input.SessionClosed(P, false));
+            case "DrainRequested" -> shard.on(new Input.DrainRequested(1_000_000_000));
+            case "DrainCanceled" -> shard.on(new Input.DrainCanceled());
+            case "DrainReported" -> shard.receive(I, new Notice.DrainReported(TERM, 1, false));
             case "Tick" -> shard.ticks();
             case "IdRangeRequested" -> shard.receive(I, new Notice.IdRangeRequested());
             case "IdRangeReturned" -> shard.receive(I, new Notice.IdRangeReturned(IdRange.of(xid)));

@@ -90,7 +90,7 @@ class StateInputCoverageTest {
                 it -> it.machine() == CoreStateMachine.SHARD
                         && !it.pair().state().equals("READY"),
                 shown -> shown.endsWith(" NOT_LEADER")
-                        || Set.of("Append LeaderStarted", "AnnounceReady", "StepDown")
+                        || Set.of("Append LeaderStarted", "AnnounceReady", "StepDown", "Drained")
                                 .contains(shown));
     }
 

@@ -28,7 +28,7 @@ final class InitiatorAnswers {
                 || (answer instanceof Answer.Refused refused
                         && switch (refused.reason()) {
                             case FOREIGN, WRONG_SHARD, INVALID -> true;
-                            case NOT_LEADER, STALE_BEGIN, TOO_MANY_TRANSACTIONS, NOT_APPLICABLE -> false;
+                            case NOT_LEADER, STALE_BEGIN, TOO_MANY_TRANSACTIONS, DRAINING, NOT_APPLICABLE -> false;
                         });
         return isDenied ? "AC8 the coordinator does not know an ID that it issued: " + answer : "";
     }

@@ -1,5 +1,6 @@
 package dev.assent.sdk.servlet;
 
+import dev.assent.sdk.internal.context.TransactionHeaders;
 import dev.assent.sdk.Assent;
 import dev.assent.sdk.http.IncomingCall;
 import dev.assent.sdk.http.IncomingCall.Result;
@@ -45,6 +46,35 @@ public final class GlobalTransactionFilter implements Filter {
      */
     public GlobalTransactionFilter(Assent assent) {
         this.assent = assent;
+    }
+
+    /**
+     * Returns a second filter, to be placed before all others. It responds with status 403 if a request in a transaction
+     * gets a successful response or a redirect without reaching a {@code GlobalTransactionFilter}. Otherwise a caller that
+     * is redirected to a login page would receive status 200 and commit without the work.
+     */
+    public static Filter guard() {
+        return (request, response, chain) -> {
+            if (!(request instanceof HttpServletRequest http)
+                    || !(response instanceof HttpServletResponse httpResponse)
+                    || http.getHeader(TransactionHeaders.XID) == null) {
+                chain.doFilter(request, response);
+                return;
+            }
+            BufferedResponse buffered = new BufferedResponse(httpResponse);
+            chain.doFilter(request, buffered);
+            int status = buffered.getStatus();
+            if (request.getAttribute(FILTERED_ATTRIBUTE) != null || status >= HttpServletResponse.SC_BAD_REQUEST) {
+                buffered.send();
+                return;
+            }
+            response.reset();
+            reject(
+                    httpResponse,
+                    HttpServletResponse.SC_FORBIDDEN,
+                    "Cannot run the request in its global transaction: an earlier filter responded with status " + status
+                            + ", for example to redirect to a login page. Check the request's credentials and path.");
+        };
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.assent.sdk.spi;
 
+import java.util.Set;
 import dev.assent.sdk.Assent;
 import dev.assent.sdk.ConfigurationException;
 import dev.assent.sdk.GlobalTransactional;
@@ -108,7 +109,18 @@ public interface FrameworkSupport {
      * @return the call, to which the caller must report the result
      * @throws IllegalStateException if the transaction accepts no more calls
      */
-    OutgoingCall outgoingCall(String method, URI uri);
+    default OutgoingCall outgoingCall(String method, URI uri) {
+        return outgoingCall(method, uri, Set.of());
+    }
+
+    /**
+     * Starts an outgoing HTTP request for which some error statuses are ordinary answers, such as 404 for a lookup. Such
+     * a response does not prevent the commit if the callee confirms that it has undone all its work for the request.
+     *
+     * @param acceptedStatuses statuses of 400 or higher. If there are any, the callee sets a savepoint for the request
+     * @see #outgoingCall(String, URI)
+     */
+    OutgoingCall outgoingCall(String method, URI uri, Set<Integer> acceptedStatuses);
 
     /**
      * Accepts an incoming HTTP request that may carry a transaction. In a servlet container, use

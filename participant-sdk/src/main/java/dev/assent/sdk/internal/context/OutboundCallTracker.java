@@ -74,6 +74,15 @@ public final class OutboundCallTracker {
         }
     }
 
+    /** Records a call whose callee has undone its work, and whose failure the application treats as an answer. */
+    public void accepted(TrackedCall call, CallReport report) {
+        synchronized (this) {
+            keptCount--;
+            ledger.succeeded(call.number(), report);
+        }
+        call.within().ifPresent(Attempt::callFailed);
+    }
+
     /** Records a call that failed or whose result is unknown. */
     public void failed(TrackedCall call, String why) {
         failed(call, why, Optional.empty(), Optional.empty());

@@ -1,5 +1,6 @@
 package dev.assent.sdk.internal.propagation;
 
+import java.util.Set;
 import dev.assent.sdk.http.HeaderValues;
 import dev.assent.sdk.http.IncomingCall;
 import dev.assent.sdk.http.OutgoingCall;
@@ -27,7 +28,7 @@ public final class HttpPropagation {
      *
      * @throws IllegalStateException if the thread's transaction no longer accepts calls
      */
-    public OutgoingCall outgoing(String method, URI uri) {
+    public OutgoingCall outgoing(String method, URI uri, Set<Integer> acceptedStatuses) {
         Optional<TransactionContext> current = TransactionContext.current();
         if (current.isEmpty()) {
             return OutgoingHttpCall.NO_TRANSACTION;
@@ -39,7 +40,7 @@ public final class HttpPropagation {
         OutboundCall outbound =
                 new OutboundCall(txContext, method + " " + server + path, txContext.attemptIn(Context.current()));
         return new OutgoingHttpCall(
-                outbound, txContext::remaining, () -> warnMissingReport(server, outbound, txContext));
+                outbound, Set.copyOf(acceptedStatuses), txContext::remaining, () -> warnMissingReport(server, outbound, txContext));
     }
 
     private static String server(URI uri) {

@@ -33,8 +33,13 @@ final class OutboundCall {
 
     /** Returns the headers to send with the call. */
     TransactionHeaders headers() {
+        return headers(false);
+    }
+
+    /** @param needsUndo whether the callee must undo its work on a failure, even if the call is in no attempt */
+    TransactionHeaders headers(boolean needsUndo) {
         return new TransactionHeaders(
-                txContext.xid(), call.id(), txContext.remaining(), call.within().isPresent(), txContext.isThreePhase());
+                txContext.xid(), call.id(), txContext.remaining(), needsUndo || call.within().isPresent(), txContext.isThreePhase());
     }
 
     /**
@@ -79,6 +84,19 @@ final class OutboundCall {
         } else {
             txContext.calls().failed(call, why, TransactionHeaders.error(response), reportIfReadable(response));
         }
+    }
+
+    /**
+     * Records a failure response that the application treats as an answer.
+     *
+     * @return false, without recording anything, if the callee did not confirm that it has undone its work
+     */
+    boolean acceptIfUndone(HeaderValues response) {
+        Optional<CallReport> report = isUndone(response) ? reportIfReadable(response) : Optional.empty();
+        if (report.isPresent() && isEnded.compareAndSet(false, true)) {
+            txContext.calls().accepted(call, report.get());
+        }
+        return report.isPresent();
     }
 
     private static Optional<CallReport> reportIfReadable(HeaderValues response) {

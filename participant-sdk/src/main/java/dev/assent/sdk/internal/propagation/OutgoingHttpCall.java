@@ -1,5 +1,6 @@
 package dev.assent.sdk.internal.propagation;
 
+import java.util.Set;
 import dev.assent.sdk.http.HeaderValues;
 import dev.assent.sdk.http.OutgoingCall;
 import dev.assent.sdk.internal.context.TransactionHeaders;
@@ -36,22 +37,25 @@ final class OutgoingHttpCall implements OutgoingCall {
     };
 
     private final OutboundCall call;
+    private final Set<Integer> acceptedStatuses;
     private final Supplier<Duration> remaining;
     private final Runnable onMissingReport;
 
     /**
+     * @param acceptedStatuses the error statuses that do not prevent the commit if the callee has undone its work
      * @param remaining supplies the rest of the transaction's timeout
      * @param onMissingReport runs if the call succeeds but its server does not join transactions
      */
-    OutgoingHttpCall(OutboundCall call, Supplier<Duration> remaining, Runnable onMissingReport) {
+    OutgoingHttpCall(OutboundCall call, Set<Integer> acceptedStatuses, Supplier<Duration> remaining, Runnable onMissingReport) {
         this.call = call;
+        this.acceptedStatuses = acceptedStatuses;
         this.remaining = remaining;
         this.onMissingReport = onMissingReport;
     }
 
     @Override
     public Map<String, String> headers() {
-        return call.headers().encode();
+        return call.headers(!acceptedStatuses.isEmpty()).encode();
     }
 
     @Override
@@ -63,6 +67,9 @@ final class OutgoingHttpCall implements OutgoingCall {
     @Override
     public void completed(int status, HeaderValues headers) {
         if (status >= FIRST_FAILURE_STATUS) {
+            if (acceptedStatuses.contains(status) && call.acceptIfUndone(headers)) {
+                return;
+            }
             String why = "status " + status;
             call.failed(
                     RefusedHttpCall.reason(headers).map(it -> why + ": " + it).orElse(why), headers);

@@ -30,8 +30,8 @@ import dev.assent.sdk.internal.concurrent.CallbackExecutor;
 import dev.assent.sdk.internal.concurrent.CoordinatorLink;
 import dev.assent.sdk.internal.concurrent.Core;
 import dev.assent.sdk.internal.concurrent.CoreDriver.Clocks;
-import dev.assent.sdk.internal.concurrent.KeyedExecutor;
 import dev.assent.sdk.internal.concurrent.KeyedExecutor.Lane;
+import dev.assent.sdk.internal.concurrent.KeyedExecutor;
 import dev.assent.sdk.internal.concurrent.MonotonicClock;
 import dev.assent.sdk.internal.concurrent.Timers;
 import dev.assent.sdk.internal.context.BranchConnectionProvider;
@@ -524,8 +524,8 @@ public final class AssentRuntime implements Assent {
         }
 
         @Override
-        public OutgoingCall outgoingCall(String method, URI uri) {
-            return http.outgoing(method, uri);
+        public OutgoingCall outgoingCall(String method, URI uri, Set<Integer> acceptedStatuses) {
+            return http.outgoing(method, uri, acceptedStatuses);
         }
 
         @Override

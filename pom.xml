@@ -745,8 +745,12 @@
         <module>adapters/spring</module>
         <module>adapters/spring-boot-starter</module>
         <module>adapters/spring-boot3-starter</module>
+        <module>adapters/spring-boot-dev</module>
+        <module>adapters/spring-boot-test</module>
         <module>adapters/spring-tests/boot4</module>
         <module>adapters/spring-tests/boot3</module>
+        <module>adapters/spring-tests/web-boot4</module>
+        <module>adapters/spring-tests/web-boot3</module>
       </modules>
     </profile>
     <profile>

@@ -83,6 +83,14 @@ public final class ContextHandoff {
         return tracked;
     }
 
+    /** Like {@link #begin}, but a transaction that has just closed does not track the task and can still commit. */
+    public List<Task> beginIfOpen(String name) {
+        List<Task> tracked = new ArrayList<>(2);
+        txContext.flatMap(it -> it.taskStartedIfOpen(name, within)).ifPresent(tracked::add);
+        invocation.ifPresent(it -> tracked.add(it.taskStarted(name)));
+        return tracked;
+    }
+
     /**
      * Wraps work that may run later, on any thread, and more than once. The global transaction tracks each run from its
      * start. If the transaction no longer accepts work then, the wrapper throws {@link IllegalStateException} without

@@ -563,6 +563,13 @@ public final class TransactionContext {
         }
     }
 
+    /** Like {@link #taskStarted}, but returns empty if this context is closed, and then does not prevent the commit. */
+    Optional<TaskTracker.Task> taskStartedIfOpen(String name, Optional<Attempt> within) {
+        synchronized (lock) {
+            return closeReason == null ? Optional.of(taskStarted(name, within)) : Optional.empty();
+        }
+    }
+
     // ---- TCC ----
 
     /**

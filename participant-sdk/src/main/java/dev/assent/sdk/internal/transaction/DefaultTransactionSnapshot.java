@@ -99,7 +99,7 @@ public final class DefaultTransactionSnapshot implements TransactionSnapshot {
             // A late resume alone must not abort the transaction: a framework also resumes for code that does no work.
             return handoff.rejectionReason().isPresent()
                     ? List.of()
-                    : handoff.begin(
+                    : handoff.beginIfOpen(
                             "work resumed on thread " + Thread.currentThread().getName());
         } catch (IllegalStateException closedMeanwhile) {
             return List.of();

@@ -1,5 +1,6 @@
 package dev.assent.testkit.junit;
 
+import java.util.Optional;
 import dev.assent.cli.TemporaryDirectory;
 import dev.assent.testkit.Cluster;
 import dev.assent.testkit.LocalCluster;
@@ -28,15 +29,19 @@ import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.HierarchyTraversalMode;
 import org.junit.platform.commons.support.ReflectionSupport;
 
-/** Implements {@link AssentCluster}. */
-final class ClusterExtension
+/**
+ * Implements {@link AssentCluster}. Tests use that annotation. An integration with a test framework can extend this class to
+ * supply a cluster that outlives the test class.
+ */
+public class ClusterExtension
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback, ParameterResolver {
     private static final Namespace NAMESPACE = Namespace.create(ClusterExtension.class);
 
     /** The clusters of all test classes that are running. */
     private static final Set<Cluster> ACTIVE_CLUSTERS = ConcurrentHashMap.newKeySet();
 
-    private record Running(Cluster cluster, Path directory) {}
+    /** @param directory empty if the cluster is shared, and this extension must not stop it */
+    private record Running(Cluster cluster, Optional<Path> directory) {}
 
     /** The faults that were planned before the test began. They stay active for the whole class. */
     private record ClassLevelFaults(List<PlannedFault> faults) {}
@@ -45,20 +50,26 @@ final class ClusterExtension
     public void beforeAll(ExtensionContext context) throws IOException {
         // A nested class uses the cluster of its enclosing class.
         if (context.getStore(NAMESPACE).get(Running.class) == null) {
-            AssentCluster requested = AnnotationSupport.findAnnotation(
-                            context.getRequiredTestClass(), AssentCluster.class)
-                    .orElseThrow();
-            Running running = start(requested);
+            Class<?> test = context.getRequiredTestClass();
+            Optional<Cluster> shared = sharedCluster(test);
+            Running running = shared.isPresent()
+                    ? new Running(shared.get(), Optional.empty())
+                    : start(AnnotationSupport.findAnnotation(test, AssentCluster.class).orElseThrow());
             ACTIVE_CLUSTERS.add(running.cluster());
             context.getStore(NAMESPACE).put(Running.class, running);
         }
         fillFields(context.getRequiredTestClass(), clusterOf(context, Cluster.class));
     }
 
+    /** Returns a running cluster for the test class, or empty to start one as {@link AssentCluster} specifies. */
+    protected Optional<Cluster> sharedCluster(Class<?> test) {
+        return Optional.empty();
+    }
+
     private static Running start(AssentCluster requested) throws IOException {
         Path directory = TemporaryDirectory.create("assent-cluster-");
         try {
-            return new Running(cluster(requested, directory), directory);
+            return new Running(cluster(requested, directory), Optional.of(directory));
         } catch (RuntimeException e) {
             TemporaryDirectory.delete(directory);
             throw e;
@@ -131,8 +142,10 @@ final class ClusterExtension
         Running running = context.getStore(NAMESPACE).remove(Running.class, Running.class);
         if (running != null) {
             ACTIVE_CLUSTERS.remove(running.cluster());
-            running.cluster().close();
-            TemporaryDirectory.delete(running.directory());
+            if (running.directory().isPresent()) {
+                running.cluster().close();
+                TemporaryDirectory.delete(running.directory().get());
+            }
         }
     }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * step. Each run is named after its fault.
  *
  * <p>The test method takes a {@link dev.assent.testkit.Fault} parameter and passes its scenario to it. The class must
- * have {@link AssentCluster}. The services must run in this JVM, started with the cluster's addresses and
+ * have {@link AssentCluster}, or {@code @AutoConfigureAssent} in a Spring Boot test. The services must run in this JVM, started with the cluster's addresses and
  * {@code development(true)}.
  *
  * <p>The results are written to the {@link #report} directory as {@code <package>.<class>.<method>.txt} and

@@ -1,0 +1,47 @@
+package dev.assent.spring.test;
+
+import java.util.HashMap;
+import dev.assent.testkit.junit.ClusterExtension;
+import java.nio.file.Files;
+import org.springframework.test.context.TestContextAnnotationUtils;
+import dev.assent.testkit.LocalCluster;
+import org.springframework.util.FileSystemUtils;
+import java.io.UncheckedIOException;
+import java.util.function.UnaryOperator;
+import java.nio.file.Path;
+import dev.assent.testkit.Cluster;
+import org.springframework.boot.SpringApplication;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.Map;
+
+/** Provides the clusters of this JVM to the test kit's JUnit support. Thread-safe. */
+final class SharedClusterExtension extends ClusterExtension {
+    private static final Map<Integer, LocalCluster> CLUSTERS = new HashMap<>();
+
+    @Override
+    protected Optional<Cluster> sharedCluster(Class<?> test) {
+        return Optional.ofNullable(TestContextAnnotationUtils.findMergedAnnotation(test, AutoConfigureAssent.class))
+                .map(annotation -> cluster(annotation.nodes()));
+    }
+
+    /** Returns the cluster with this number of nodes, and starts it on first use. */
+    static synchronized LocalCluster cluster(int nodes) {
+        return CLUSTERS.computeIfAbsent(nodes, SharedClusterExtension::start);
+    }
+
+    private static LocalCluster start(int nodes) {
+        try {
+            Path directory = Files.createTempDirectory("assent-cluster-");
+            LocalCluster cluster = LocalCluster.start(directory, nodes, 1, UnaryOperator.identity());
+            // Spring Boot runs these handlers after it has closed the contexts, which still need their coordinator.
+            SpringApplication.getShutdownHandlers().add(() -> {
+                cluster.close();
+                FileSystemUtils.deleteRecursively(directory.toFile());
+            });
+            return cluster;
+        } catch (IOException e) {
+            throw new UncheckedIOException("Could not create a directory for the test cluster.", e);
+        }
+    }
+}

@@ -1,0 +1,27 @@
+package dev.assent.spring.web;
+
+import org.springframework.core.PriorityOrdered;
+import dev.assent.sdk.GlobalTransaction;
+import jakarta.servlet.http.HttpServletResponse;
+import org.springframework.web.servlet.HandlerExceptionResolver;
+import org.springframework.web.servlet.ModelAndView;
+import jakarta.servlet.http.HttpServletRequest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Marks an incoming call as failed when its controller throws, before any exception handler or filter can convert the
+ * exception to a successful response. Resolves nothing itself.
+ */
+final class FailedCallExceptionResolver implements HandlerExceptionResolver, PriorityOrdered {
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE;
+    }
+
+    @Override
+    public @Nullable ModelAndView resolveException(
+            HttpServletRequest request, HttpServletResponse response, @Nullable Object handler, Exception failure) {
+        GlobalTransaction.current().ifPresent(transaction -> transaction.markCallFailed(failure));
+        return null;
+    }
+}

@@ -6,6 +6,9 @@
 # Allows features that are unsafe in production, such as fault injection. Shown in the cluster status.
 development: false
 
+# Lets the node start without the tls section. Any host that reaches its ports can then complete any transaction.
+insecure: false
+
 # This section must be identical on all nodes.
 cluster:
   # The prefix of every transaction ID: 1 to 16 characters from a-z, 0-9 and inner dashes. Clusters that share a
@@ -51,16 +54,16 @@ log:
   # text, or json for one object per line.
   format: text
 
-# Enables mutual TLS on all connections. The files are in PEM format, relative to this file, and reloaded when they
-# change. docs/how-to/operations.md explains how to create them.
+# Enables mutual TLS and authorization on all connections. The files are relative to this file, and reloaded when they
+# change. docs/how-to/security.md explains how to create them.
 tls:
-  # This node's certificate chain, issued for the host in its member entry, and its unencrypted PKCS#8 key.
-  # certificate: tls/node-1.crt
-  # key: tls/node-1.key
-  # The certificate authorities for nodes and operators, which may write to the log and run every command.
-  # node-authorities: tls/nodes-ca.crt
-  # The certificate authorities for applications, which may begin transactions and participate in them.
-  # client-authorities: tls/clients-ca.crt
+  # This node's certificate chain, issued for the host in its member entry, and its unencrypted key.
+  # certificate: tls/tls.crt
+  # key: tls/tls.key
+  # The certificate authorities for nodes, services and users.
+  # authorities: tls/ca.crt
+  # The role of each identity, and the revoked certificates.
+  # access: tls/access.yaml
 
 transactions:
   # The timeout of a transaction that does not set one, and the longest timeout that a transaction may set.

@@ -7,7 +7,6 @@ import dev.assent.coordinator.admin.ShardStatus;
 import dev.assent.coordinator.admin.client.WipeCheck;
 import dev.assent.coordinator.api.CoordinatorApi;
 import dev.assent.coordinator.config.NodeConfig;
-import dev.assent.coordinator.config.TlsSettings;
 import dev.assent.coordinator.fault.FaultHook;
 import dev.assent.coordinator.fault.NodeFaults;
 import dev.assent.coordinator.monitor.NodeMonitor;
@@ -125,8 +124,7 @@ public final class CoordinatorNode implements AutoCloseable {
             WipeCheck.check(config);
         }
         if (config.tls().isPresent()) {
-            TlsSettings tls = config.tls().get();
-            certificates = Optional.of(NodeCertificates.open(tls.identity(), tls.clientAuthorities()));
+            certificates = Optional.of(NodeCertificates.open(config.tls().get()));
         }
         InetSocketAddress address =
                 new InetSocketAddress(config.node().listenHost(), config.node().clientPort());
@@ -138,6 +136,7 @@ public final class CoordinatorNode implements AutoCloseable {
                 ConnectionLimits.forThisProcess(),
                 certificates);
         server = listening;
+        certificates.ifPresent(own -> own.watch(listening.connections()));
         listening.start();
         listening.watchHealth(this::isHealthy);
         monitor.start(this::isHealthy);
@@ -152,8 +151,8 @@ public final class CoordinatorNode implements AutoCloseable {
                         unverified.get().oneLine());
                 Thread waiter = new Thread(() -> serveOnceVerified(opened, identity.get()), "assent-verify-" + id());
                 waiter.setDaemon(true);
-peerWaiter = waiter;
-waiter.start();
+                peerWaiter = waiter;
+                waiter.start();
             }
         } else {
             LOG.info(
@@ -187,7 +186,7 @@ waiter.start();
 
     private void serveOnceVerified(NodeStorage opened, NodeIdentity identity) {
         try {
-            while (!stopRequested.await(1,  TimeUnit.SECONDS)) {
+            while (!stopRequested.await(1, TimeUnit.SECONDS)) {
                 if (NodeStartupChecks.verifyLogs(opened, identity, config).isEmpty() && !isStopping.get()) {
                     serve(opened);
                     return;
@@ -205,6 +204,7 @@ waiter.start();
         }
         RunningNode started = RunningNode.start(config, opened, endpoint(), hooks, memoryLimits, this::fatal);
         initialized = started;
+        certificates.ifPresent(own -> own.watch(started.raftConnections()));
         started.reportTo(monitor);
         opened.markAsOriginal();
         api.open(started.shards());

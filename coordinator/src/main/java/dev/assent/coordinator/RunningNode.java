@@ -23,6 +23,7 @@ import dev.assent.coordinator.shard.Clocks;
 import dev.assent.coordinator.shard.LoopSettings;
 import dev.assent.coordinator.shard.ShardLoop;
 import dev.assent.coordinator.shard.ShardPorts;
+import dev.assent.proto.net.ConnectionAdmission;
 import dev.assent.protocol.coordinator.NodeId;
 import dev.assent.protocol.coordinator.ShardCore;
 import dev.assent.protocol.coordinator.ShardIdentity;
@@ -144,6 +145,10 @@ final class RunningNode {
 
     void reportTo(NodeMonitor monitor) {
         monitor.watch(raft, loops);
+    }
+
+    ConnectionAdmission raftConnections() {
+        return raft.connections();
     }
 
     ParticipantSessions sessions() {

@@ -32,6 +32,7 @@ class NodeArchiveTest {
         List<Integer> ports = Ports.free(2);
         String address = "localhost:" + ports.get(0);
         Files.writeString(directory.resolve("node.yaml"), """
+            insecure: true
             cluster:
               name: packed
               members:

@@ -2,59 +2,53 @@ package dev.assent.it;
 
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.UnaryOperator;
 
-/** A test certificate authority and the certificate files that it has signed. */
+/** A test certificate authority. It is independent of {@code assent cert}, like cert-manager or SPIRE. */
 final class TestCertificates {
-    private final Path directory;
-    private final String name;
     private final X509Bundle authority;
 
-    /**
-     * Generates a new authority.
-     *
-     * @param directory the directory for all its files
-     */
-    TestCertificates(Path directory, String name) throws Exception {
-        this.directory = Files.createDirectories(directory);
-        this.name = name;
-        this.authority = new CertificateBuilder()
-                .ecp256()
-                .subject("CN=" + name)
-                .setIsCertificateAuthority(true)
-                .buildSelfSigned();
-        Files.writeString(authority(), authority.getCertificatePEM());
+    /** Generates a root authority. */
+    TestCertificates(String name) throws Exception {
+        this(authority(name).buildSelfSigned());
     }
 
-    /** Returns the file with the authority's certificate. */
-    Path authority() {
-        return directory.resolve(name + "-ca.crt");
+    private TestCertificates(X509Bundle authority) {
+        this.authority = authority;
     }
 
-    /** Returns the certificate file of a subject, which exists after {@link #sign}. */
-    Path certificate(String subject) {
-        return directory.resolve(subject + ".crt");
+    private static CertificateBuilder authority(String name) {
+        return new CertificateBuilder().ecp256().subject("CN=" + name).setIsCertificateAuthority(true);
     }
 
-    Path key(String subject) {
-        return directory.resolve(subject + ".key");
+    /** Returns an intermediate authority that this one has signed. */
+    TestCertificates intermediate(String name) throws Exception {
+        return new TestCertificates(authority(name).buildIssuedBy(authority));
     }
 
-    /** Signs a certificate for 127.0.0.1, replacing any earlier certificate of the subject. */
-    TestCertificates sign(String subject) throws Exception {
-        X509Bundle signed = new CertificateBuilder()
-                .ecp256()
-                .subject("CN=" + subject)
-                .addSanIpAddress("127.0.0.1")
+    /** Returns the certificate of the root authority. */
+    String root() {
+        return authority.getRootCertificatePEM();
+    }
+
+    /** Writes a certificate directory for {@code spiffe://shop/PATH} at 127.0.0.1, and returns it. */
+    Path issue(Path directory, String path) throws Exception {
+        return issue(directory, path, UnaryOperator.identity());
+    }
+
+    Path issue(Path directory, String path, UnaryOperator<CertificateBuilder> change) throws Exception {
+        X509Bundle signed = change.apply(new CertificateBuilder()
+                        .ecp256()
+                        .subject("CN=" + path)
+                        .addSanUriName("spiffe://shop/" + path)
+                        .addSanIpAddress("127.0.0.1"))
                 .buildIssuedBy(authority);
-        write(signed, subject);
-        return this;
-    }
-
-    private void write(X509Bundle signed, String subject) throws IOException {
-        Files.writeString(certificate(subject), signed.getCertificatePathPEM());
-        Files.writeString(key(subject), signed.getPrivateKeyPEM());
+        Files.createDirectories(directory);
+        Files.writeString(directory.resolve("ca.crt"), root());
+        Files.writeString(directory.resolve("tls.crt"), signed.getCertificatePathPEM());
+        Files.writeString(directory.resolve("tls.key"), signed.getPrivateKeyPEM());
+        return directory;
     }
 }

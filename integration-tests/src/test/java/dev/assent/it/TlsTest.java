@@ -2,20 +2,13 @@ package dev.assent.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.assent.api.Outcome;
-import dev.assent.cli.node.InProcessCli;
-import dev.assent.cli.node.InProcessCli.Result;
-import dev.assent.coordinator.CoordinatorNode;
-import dev.assent.coordinator.NodeHooks;
-import dev.assent.coordinator.admin.AdminErrors;
-import dev.assent.coordinator.admin.client.AdminChannels;
 import dev.assent.coordinator.config.InvalidConfigException;
-import dev.assent.coordinator.config.NodeConfig;
 import dev.assent.coordinator.config.NodeConfigLoader;
-import dev.assent.coordinator.security.TlsIdentity;
-import dev.assent.fixtures.Ports;
-import dev.assent.protocol.coordinator.NodeId;
+import dev.assent.proto.tls.TlsFiles;
+import dev.assent.proto.tls.TlsMaterial;
 import dev.assent.sdk.Assent;
 import dev.assent.sdk.AssentBuilder;
 import dev.assent.sdk.ConfigurationException;
@@ -26,15 +19,17 @@ import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.TlsServerCredentials;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthGrpc;
-import io.grpc.util.AdvancedTlsX509KeyManager;
-import io.grpc.util.AdvancedTlsX509TrustManager;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -43,102 +38,41 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestInstance.Lifecycle;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a cluster with mutual TLS: clients need a certificate, and the certificate determines their permissions. */
-@TestInstance(Lifecycle.PER_CLASS)
+@ExtendWith(TlsCluster.Shared.class)
 class TlsTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(40);
-    private static final int NODES = 3;
+    private static final Duration TIMEOUT = TlsCluster.TIMEOUT;
 
-    private final List<Integer> ports = Ports.free(3 * NODES);
-    private final List<NodeConfig> configs = new ArrayList<>();
-    private final List<CoordinatorNode> nodes = new ArrayList<>();
+    private final TlsCluster cluster;
+
+    @TempDir
     private Path directory;
-    private TestCertificates nodesAuthority;
-    private TestCertificates clientsAuthority;
 
-    @BeforeAll
-    void start(@TempDir Path given) throws Exception {
-        directory = given;
-        nodesAuthority = new TestCertificates(directory, "nodes").sign("node").sign("operator");
-        clientsAuthority = new TestCertificates(directory, "clients").sign("orders");
-        for (int i = 1; i <= NODES; i++) {
-            NodeConfig config = NodeConfigLoader.load(file(i), Map.of());
-            CoordinatorNode node = new CoordinatorNode(config, NodeHooks.of(cause -> {}));
-            node.start();
-            configs.add(config);
-            nodes.add(node);
-        }
-        Result created = InProcessCli.run("cluster", "init", "--config", file(1).toString());
-        assertThat(created.exitCode()).as(created.output()).isZero();
-    }
-
-    @AfterAll
-    void stop() {
-        nodes.forEach(CoordinatorNode::kill);
-    }
-
-    private Path file(int node) throws Exception {
-        StringBuilder text = new StringBuilder("cluster:\n  name: shop\n  members:\n");
-        for (int i = 1; i <= NODES; i++) {
-            text.append("    - {id: node-%d, host: 127.0.0.1, client-port: %d, raft-port: %d}%n"
-                    .formatted(i, ports.get(2 * i - 2), ports.get(2 * i - 1)));
-        }
-        text.append("""
-            node:
-              id: node-%d
-              data-directory: data/%d
-              http-port: %d
-            tls:
-              certificate: node.crt
-              key: node.key
-              node-authorities: nodes-ca.crt
-              client-authorities: clients-ca.crt
-            """.formatted(node, node, httpPort(node)));
-        return Files.writeString(directory.resolve("node-" + node + ".yaml"), text);
-    }
-
-    private int httpPort(int node) {
-        return ports.get(2 * NODES + node - 1);
-    }
-
-    private String addresses() {
-        return configs.stream().map(config -> config.self().clientAddress()).collect(Collectors.joining(","));
-    }
-
-    private AssentBuilder orders() {
-        return Assent.builder("orders").coordinators(addresses()).beginTimeout(TIMEOUT);
-    }
-
-    private AssentBuilder ordersWith(TestCertificates authority, String subject) {
-        return orders().tls(authority.certificate(subject), authority.key(subject), nodesAuthority.authority());
+    TlsTest(TlsCluster cluster) {
+        this.cluster = cluster;
     }
 
     @Test
     void serviceWithACertificateCommits() throws Exception {
         try (Ledger ledger = new Ledger(directory, "ledger");
-                Assent assent = ordersWith(clientsAuthority, "orders")
+                Assent assent = cluster.service("orders")
                         .development(true)
-                        .resource("ledger-db", ledger.pool())
+                        .resource("orders-db", ledger.pool())
                         .start()) {
             Receipt<String> receipt = assent.transact(tx -> {
-                Ledger.write(assent.dataSource("ledger-db"), "paid");
+                Ledger.write(assent.dataSource("orders-db"), "paid");
                 return "";
             });
 
@@ -148,48 +82,65 @@ class TlsTest {
     }
 
     @Test
-    void missingOrUntrustedCertificateIsExplained() throws Exception {
-        TestCertificates untrusted = new TestCertificates(directory.resolve("strangers"), "strangers").sign("orders");
+    void missingUntrustedOrUnlistedCertificateIsExplained() throws Exception {
+        Path untrusted = new TestCertificates("other").issue(directory, "service/orders");
+        Files.writeString(untrusted.resolve("ca.crt"), cluster.authority().root());
 
-        assertThatThrownBy(() -> beginWith(orders()))
-                .isInstanceOf(CoordinatorUnavailableException.class)
-                .hasMessageContaining("tls(…)");
-        assertThatThrownBy(() -> beginWith(ordersWith(untrusted, "orders")))
-                .isInstanceOf(CoordinatorUnavailableException.class)
-                .hasMessageContaining("ssl exception");
+        assertExplained(Assent.builder("orders").coordinators(cluster.addresses()), "tls(…)");
+        assertExplained(cluster.service("orders").tls(untrusted), "ssl exception");
+        assertExplained(cluster.service("unlisted"), "spiffe://shop/service/unlisted has no entry in the access file");
     }
 
-    private static void beginWith(AssentBuilder builder) {
-        try (Assent assent = builder.beginTimeout(Duration.ofSeconds(1)).start()) {
-            assent.run(tx -> {});
+    private static void assertExplained(AssentBuilder builder, String explanation) {
+        try (Assent assent = builder.beginTimeout(Duration.ofMillis(200)).start()) {
+            Await.that(
+                    "the error contains " + explanation,
+                    TIMEOUT,
+                    () -> catchThrowableOfType(CoordinatorUnavailableException.class, () -> assent.run(tx -> {}))
+                            .toString()
+                            .contains(explanation));
+        }
+    }
+
+    // The authority also certifies services, and one may run on a node's host.
+    @Test
+    void clientRefusesAServerThatIsNotANode() throws Exception {
+        TlsMaterial service =
+                TlsFiles.in(cluster.certificates("service/orders")).read();
+        Server impostor = NettyServerBuilder.forAddress(
+                        new InetSocketAddress("127.0.0.1", 0),
+                        TlsServerCredentials.newBuilder()
+                                .keyManager(service.keyManager())
+                                .build())
+                .build()
+                .start();
+        try {
+            assertThat(healthAt("127.0.0.1:" + impostor.getPort(), cluster.credentials("service/payments"))
+                            .getCode())
+                    .isEqualTo(Status.Code.UNAVAILABLE);
+        } finally {
+            impostor.shutdownNow();
         }
     }
 
     @Test
-    void serviceCanReadStatusButNotAdminister() throws Exception {
-        NodeId other = configs.get(1).node().id();
-        try (AdminChannels channels = new AdminChannels(TIMEOUT, identity(clientsAuthority, "orders"))) {
-            var node = channels.admin(configs.get(0).self());
+    void certificateWithTwoIdentitiesIsDenied() throws Exception {
+        cluster.authority()
+                .issue(directory, "service/orders", it -> it.addSanUriName(URI.create("spiffe://shop/user/admin")));
+        ChannelCredentials ambiguous = TlsChannelCredentials.newBuilder()
+                .keyManager(
+                        directory.resolve("tls.crt").toFile(),
+                        directory.resolve("tls.key").toFile())
+                .trustManager(directory.resolve("ca.crt").toFile())
+                .build();
 
-            assertThat(node.status().shards()).hasSize(1);
-            assertThatThrownBy(() -> node.transferLeadership(0, other))
-                    .isInstanceOfSatisfying(StatusRuntimeException.class, refused -> {
-                        assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
-                        assertThat(AdminErrors.reason(refused)).isEqualTo("OPERATORS_ONLY");
-                    });
-        }
-    }
-
-    @Test
-    void operatorCanAdminister() throws Exception {
-        Result moved = InProcessCli.run("cluster", "transfer", "node-2", "--config", file(1).toString());
-        assertThat(moved.exitCode()).as(moved.output()).isZero();
+        assertThat(healthAt(cluster.leader(), ambiguous).getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
     }
 
     // Kubernetes probes have no client certificate.
     @Test
     void readinessProbeNeedsNoCertificate() {
-        HttpRequest probe = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort(1) + "/ready"))
+        HttpRequest probe = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + cluster.httpPort(1) + "/ready"))
                 .build();
         HttpClient client = HttpClient.newHttpClient();
         Await.that(
@@ -203,18 +154,18 @@ class TlsTest {
 
     // Otherwise any client that may begin a transaction could write to the log.
     @Test
-    void raftPortRejectsServiceCertificates() throws Exception {
-        assertThat(statusOnRaftPort(identity(nodesAuthority, "operator")).getCode())
-                .isEqualTo(Status.Code.UNIMPLEMENTED);
-        assertThat(statusOnRaftPort(identity(clientsAuthority, "orders")).getCode())
-                .isEqualTo(Status.Code.UNAVAILABLE);
-        assertThat(statusOnRaftPort(InsecureChannelCredentials.create()).getCode())
-                .isEqualTo(Status.Code.UNAVAILABLE);
+    void raftPortAcceptsOnlyNodes() {
+        String raft = cluster.config(1).self().raftAddress();
+        assertThat(healthAt(raft, cluster.credentials("node/node-2")).getCode()).isEqualTo(Status.Code.UNIMPLEMENTED);
+        assertThat(List.of(
+                        cluster.credentials("service/orders"),
+                        cluster.credentials("user/admin"),
+                        InsecureChannelCredentials.create()))
+                .allSatisfy(other -> assertThat(healthAt(raft, other).getCode()).isEqualTo(Status.Code.UNAVAILABLE));
     }
 
-    private Status statusOnRaftPort(ChannelCredentials credentials) {
-        ManagedChannel channel =
-                Grpc.newChannelBuilder("127.0.0.1:" + ports.get(1), credentials).build();
+    private static Status healthAt(String address, ChannelCredentials credentials) {
+        ManagedChannel channel = Grpc.newChannelBuilder(address, credentials).build();
         try {
             HealthGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
@@ -229,15 +180,20 @@ class TlsTest {
 
     @Test
     void authoritiesCanBeRotatedWithoutARestart() throws Exception {
-        String before = Files.readString(clientsAuthority.authority());
-        TestCertificates next = new TestCertificates(directory.resolve("next"), "next").sign("payments");
-        Files.writeString(clientsAuthority.authority(), before + "\n" + Files.readString(next.authority()));
+        TestCertificates next = new TestCertificates("next");
+        Files.writeString(
+                next.issue(directory, "service/payments").resolve("ca.crt"),
+                cluster.authority().root());
+        cluster.edit("ca.crt", trusted -> trusted + next.root());
 
         Await.that(
                 "a certificate of the new authority is accepted",
                 TIMEOUT,
-                () -> isAccepted(identity(next, "payments")));
-        assertThat(isAccepted(identity(clientsAuthority, "orders"))).isTrue();
+                () -> healthAt(cluster.leader(), TlsCluster.credentials(directory))
+                        .isOk());
+        assertThat(healthAt(cluster.leader(), cluster.credentials("service/orders"))
+                        .isOk())
+                .isTrue();
     }
 
     // Otherwise a client could still connect after its authority was removed or its certificate expired.
@@ -268,20 +224,16 @@ class TlsTest {
     }
 
     private SSLContext contextOf(String service, String version) throws Exception {
-        AdvancedTlsX509KeyManager own = new AdvancedTlsX509KeyManager();
-        own.updateIdentityCredentials(
-                clientsAuthority.certificate(service).toFile(),
-                clientsAuthority.key(service).toFile());
-        AdvancedTlsX509TrustManager nodesAlone =
-                AdvancedTlsX509TrustManager.newBuilder().build();
-        nodesAlone.updateTrustCredentials(nodesAuthority.authority().toFile());
+        TlsMaterial own =
+                TlsFiles.in(cluster.certificates("service/" + service)).read();
         SSLContext context = SSLContext.getInstance(version);
-        context.init(new KeyManager[] {own}, new TrustManager[] {nodesAlone}, null);
+        context.init(new KeyManager[] {own.keyManager()}, new TrustManager[] {own.trustManager()}, null);
         return context;
     }
 
     private SSLSocket connect(SSLContext client) throws IOException {
-        SSLSocket socket = (SSLSocket) client.getSocketFactory().createSocket("127.0.0.1", ports.get(0));
+        SSLSocket socket = (SSLSocket) client.getSocketFactory()
+                .createSocket("127.0.0.1", cluster.config(1).self().clientPort());
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setApplicationProtocols(new String[] {"h2"});
         socket.setSSLParameters(parameters);
@@ -290,69 +242,38 @@ class TlsTest {
         return socket;
     }
 
-    private boolean isAccepted(ChannelCredentials credentials) {
-        try (AdminChannels channels = new AdminChannels(TIMEOUT, credentials)) {
-            channels.admin(configs.get(0).self()).node();
-            return true;
-        } catch (StatusRuntimeException refused) {
-            return false;
-        }
-    }
-
-    private ChannelCredentials identity(TestCertificates authority, String subject) {
-        try {
-            return new TlsIdentity(authority.certificate(subject), authority.key(subject), nodesAuthority.authority())
-                    .credentials();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     @Test
     void everyTlsConfigurationErrorIsReportedAtStartup() throws Exception {
-        Path file = file(1);
-        Files.writeString(
-                file.resolveSibling("wrong.yaml"),
-                Files.readString(file)
-                        .replace("certificate: node.crt", "certificate: gone.crt")
-                        .replace("node-authorities: nodes-ca.crt", "node-authorities: node.key")
-                        .replace("  client-authorities: clients-ca.crt\n", ""));
+        String valid = Files.readString(cluster.file(1));
+        Path service = cluster.certificates("service/orders");
 
-        assertThatThrownBy(() -> NodeConfigLoader.load(file.resolveSibling("wrong.yaml"), Map.of()))
-                .isInstanceOfSatisfying(
-                        InvalidConfigException.class,
-                        wrong -> assertThat(wrong.errors())
-                                .satisfiesExactly(
-                                        gone -> assertThat(gone).contains("tls.certificate", "gone.crt: no such file"),
-                                        none -> assertThat(none)
-                                                .contains("tls.node-authorities", "contains no certificate"),
-                                        missing -> assertThat(missing).contains("tls.client-authorities: missing")));
-        Files.writeString(
-                file.resolveSibling("wrong.yaml"), Files.readString(file).replace("clients-ca.crt", "nodes-ca.crt"));
-        assertThatThrownBy(() -> NodeConfigLoader.load(file.resolveSibling("wrong.yaml"), Map.of()))
-                .hasMessageContaining("every application could write the Raft log");
-        Files.writeString(
-                file.resolveSibling("wrong.yaml"),
-                Files.readString(file).replaceAll("\n  [a-z-]+: [a-z-]+[.](crt|key)", ""));
-        assertThatThrownBy(() -> NodeConfigLoader.load(file.resolveSibling("wrong.yaml"), Map.of()))
-                .hasMessageContaining("tls.certificate: missing");
-        assertThatThrownBy(() -> NodeConfigLoader.load(
-                        file,
-                        Map.of(
-                                "ASSENT_TLS_KEY",
-                                directory.resolve("operator.key").toString())))
-                .isInstanceOfSatisfying(
-                        InvalidConfigException.class,
-                        wrong -> assertThat(wrong.errors())
-                                .singleElement()
-                                .asString()
-                                .contains("does not match the certificate"));
-        assertThatThrownBy(() -> orders().tls(
-                                directory.resolve("gone.crt"),
-                                clientsAuthority.key("orders"),
-                                nodesAuthority.authority())
-                        .start())
+        assertThat(errorsOf(valid.replace("node/node-1/tls.crt", "gone.crt")
+                        .replace("authorities: ca.crt", "authorities: access.yaml")
+                        .replace("  access: access.yaml\n", "")))
+                .satisfiesExactly(
+                        gone -> assertThat(gone).contains("tls.certificate", "gone.crt: no such file"),
+                        none -> assertThat(none).contains("tls.authorities", "contains no certificate"),
+                        missing -> assertThat(missing).contains("tls.access: missing"));
+        assertThat(errorsOf(valid.replace("node-1/tls.key", "node-2/tls.key")))
+                .singleElement()
+                .asString()
+                .contains("tls.key");
+        assertThat(errorsOf(valid.replace("node/node-1", service.toString())))
+                .singleElement()
+                .asString()
+                .contains("tls.certificate", "role node");
+        assertThat(errorsOf(valid + "insecure: true\n"))
+                .singleElement()
+                .asString()
+                .contains("insecure");
+        assertThatThrownBy(() -> cluster.service("orders").tls(directory).start())
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("gone.crt");
+                .hasMessageContaining("tls.crt");
+    }
+
+    private List<String> errorsOf(String text) throws IOException {
+        Path file = Files.writeString(cluster.directory().resolve("wrong.yaml"), text);
+        return catchThrowableOfType(InvalidConfigException.class, () -> NodeConfigLoader.load(file, Map.of()))
+                .errors();
     }
 }

@@ -1,5 +1,7 @@
 package dev.assent.sdk;
 
+import dev.assent.proto.tls.TlsFiles;
+import dev.assent.proto.tls.TlsSource;
 import dev.assent.protocol.threephase.TerminationTimeouts;
 import dev.assent.sdk.internal.fault.FaultHook;
 import dev.assent.sdk.internal.fault.FaultHookRegistry;
@@ -14,7 +16,6 @@ import dev.assent.sdk.internal.runtime.RuntimeConfig;
 import dev.assent.sdk.internal.runtime.RuntimeConfig.NamedDataSource;
 import dev.assent.sdk.internal.session.ClusterSession;
 import dev.assent.sdk.internal.session.GrpcVersionCheck;
-import dev.assent.sdk.internal.session.TlsFiles;
 import dev.assent.sdk.internal.tcc.ContextValues;
 import dev.assent.sdk.internal.tcc.codec.CodecRegistry;
 import dev.assent.sdk.internal.threephase.PeerNetwork;
@@ -22,6 +23,7 @@ import dev.assent.sdk.internal.transaction.TransactionEngine;
 import dev.assent.sdk.spi.TransactionObserver;
 import dev.assent.sdk.tcc.ArgumentCodec;
 import dev.assent.sdk.tcc.TccContext;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,7 +65,7 @@ public final class AssentBuilder {
     private boolean development;
     private Optional<Boolean> watchChannels = Optional.empty();
     private Optional<FaultHook> faults = Optional.empty();
-    private Optional<TlsFiles> tls = Optional.empty();
+    private Optional<TlsSource> tls = Optional.empty();
     private Optional<ClusterConnector> connector = Optional.empty();
     private String peerAddress = "";
     private TerminationTimeouts terminationTimes = TerminationTimeouts.DEFAULTS;
@@ -149,15 +151,16 @@ public final class AssentBuilder {
     }
 
     /**
-     * Enables mutual TLS for connections to the coordinators. The PEM files are read for each new connection, so you
-     * can renew a certificate without a restart. Default: plaintext, which coordinators that use TLS reject.
+     * Enables mutual TLS. The certificate's URI, such as {@code spiffe://shop/service/payments}, is this service's
+     * identity. The coordinators' access file must grant it the role {@code service} and every registered resource.
+     * The files are read for each new connection, so you can renew the certificate without a restart. Default:
+     * plaintext, which coordinators that use TLS reject.
      *
-     * @param certificate this instance's certificate chain, issued by one of the nodes' {@code tls.client-authorities}
-     * @param key the certificate's private key, as unencrypted PKCS#8
-     * @param nodeAuthorities the certificate authorities that sign the coordinators' certificates
+     * @param directory contains the PEM files {@code ca.crt} (the trusted authorities), {@code tls.crt} (the certificate
+     *     chain) and {@code tls.key} (the unencrypted key), like a mounted Kubernetes TLS secret
      */
-    public AssentBuilder tls(Path certificate, Path key, Path nodeAuthorities) {
-        this.tls = Optional.of(new TlsFiles(certificate, key, nodeAuthorities));
+    public AssentBuilder tls(Path directory) {
+        this.tls = Optional.of(TlsFiles.in(directory));
         return this;
     }
 
@@ -342,8 +345,7 @@ public final class AssentBuilder {
         }
         ClusterSession.validateAddresses(addresses)
                 .forEach(problem -> problems.add("Invalid coordinators(…) setting: " + problem + "."));
-        tls.flatMap(TlsFiles::findProblem)
-                .ifPresent(problem -> problems.add("Invalid tls(…) setting: " + problem + "."));
+        String identity = identity(problems);
         checkResourceNames("requireTransaction", requiringTransaction, problems);
         checkResourceNames("allowSecondInstance", secondInstanceResources, problems);
         checkResourceNames("allowStatements", allowedStatements.keySet(), problems);
@@ -356,6 +358,7 @@ public final class AssentBuilder {
         TransactionObserver guardedObserver = GuardedObserver.of(observer);
         return new RuntimeConfig(
                 service,
+                identity,
                 addresses,
                 List.copyOf(resources),
                 Set.copyOf(requiringTransaction),
@@ -419,6 +422,16 @@ public final class AssentBuilder {
     private static void checkRange(String setting, Duration value, long minMillis, List<String> problems) {
         if (value.toMillis() < minMillis || value.compareTo(Duration.ofDays(1)) > 0) {
             problems.add(setting + " must be from " + minMillis + " ms to one day, not " + value + ".");
+        }
+    }
+
+    /** Returns the identity in the certificate, or an empty string without TLS. */
+    private String identity(List<String> problems) {
+        try {
+            return tls.isPresent() ? tls.get().read().identity() : "";
+        } catch (IOException e) {
+            problems.add("Invalid tls(…) setting: " + e.getMessage() + ".");
+            return "";
         }
     }
 }

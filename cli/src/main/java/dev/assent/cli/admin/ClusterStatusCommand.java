@@ -33,13 +33,15 @@ final class ClusterStatusCommand extends Command {
     protected ExitCode run() {
         Set<String> addresses = targets.addresses();
         ClusterSurvey survey;
+        boolean isInsecure;
         try (AdminChannels channels = targets.connect(DEADLINE)) {
             survey = ClusterSurvey.of(addresses, channels::admin);
+            isInsecure = channels.isPlaintext();
         }
         if (survey.nodes().stream().allMatch(node -> node.view().isEmpty())) {
             throw UnreachableError.forNodes(addresses);
         }
-        ClusterStatusReport view = new ClusterStatusReport(survey);
+        ClusterStatusReport view = new ClusterStatusReport(survey, isInsecure);
         print(view.json(), view.text(terminal()));
         return view.isServing() ? ExitCode.OK : ExitCode.FAILED;
     }

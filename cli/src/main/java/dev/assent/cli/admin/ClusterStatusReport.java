@@ -6,8 +6,8 @@ import dev.assent.cli.Terminal;
 import dev.assent.coordinator.admin.NodeStatus;
 import dev.assent.coordinator.admin.ShardMember;
 import dev.assent.coordinator.admin.ShardStatus;
-import dev.assent.coordinator.admin.client.ClusterSurvey;
 import dev.assent.coordinator.admin.client.ClusterSurvey.NodeResponse;
+import dev.assent.coordinator.admin.client.ClusterSurvey;
 import dev.assent.coordinator.util.Sizes;
 import dev.assent.protocol.coordinator.NodeId;
 import java.util.ArrayList;
@@ -20,8 +20,11 @@ import tools.jackson.databind.node.ObjectNode;
 final class ClusterStatusReport {
     private final ClusterSurvey survey;
     private final int shards;
+    private final boolean isInsecure;
 
-    ClusterStatusReport(ClusterSurvey survey) {
+    /** @param isInsecure whether the nodes responded without TLS */
+    ClusterStatusReport(ClusterSurvey survey, boolean isInsecure) {
+        this.isInsecure = isInsecure;
         this.survey = survey;
         this.shards = survey.shards();
     }
@@ -45,6 +48,7 @@ final class ClusterStatusReport {
                 .ifPresent(status -> text.append("Cluster ")
                         .append(status.identity().id())
                         .append(status.development() ? " (development)" : "")
+                        .append(isInsecure && !status.development() ? " (insecure: no TLS)" : "")
                         .append("\n\n"));
         text.append(nodeTable().text(terminal));
         List<NodeId> mixed = survey.developmentBesideProduction();
@@ -146,7 +150,7 @@ final class ClusterStatusReport {
                         status -> object.put("cluster", status.identity().plan().name())
                                 .put("incarnation", status.identity().incarnation())
                                 .put("development", status.development()));
-        object.put("serving", isServing());
+        object.put("insecure", isInsecure).put("serving", isServing());
         if (shards > 0) {
             object.put("spareNodes", survey.spareNodes());
         }

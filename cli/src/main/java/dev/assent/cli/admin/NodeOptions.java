@@ -1,15 +1,14 @@
 package dev.assent.cli.admin;
 
+import dev.assent.cli.CertificateOption;
 import dev.assent.cli.CommandFailedException;
 import dev.assent.cli.ExitCode;
-import dev.assent.cli.TlsVariables;
 import dev.assent.coordinator.admin.client.AdminChannels;
 import dev.assent.coordinator.config.Member;
 import dev.assent.coordinator.config.NodeConfig;
 import dev.assent.coordinator.config.TlsSettings;
-import dev.assent.coordinator.security.TlsIdentity;
 import dev.assent.coordinator.util.Problem;
-import java.io.IOException;
+import dev.assent.proto.tls.TlsMaterial;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -20,6 +19,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that select the nodes that a command connects to. */
@@ -31,6 +31,9 @@ final class NodeOptions {
 
     @ArgGroup(exclusive = true)
     private @Nullable Selection selection;
+
+    @Mixin
+    private CertificateOption certificate = new CertificateOption();
 
     /** The two mutually exclusive ways to specify nodes. */
     static final class Selection {
@@ -84,32 +87,21 @@ final class NodeOptions {
     }
 
     /**
-     * Returns channels to the nodes. They use TLS if the configuration file or the environment specifies a certificate.
+     * Returns channels to the nodes. They use TLS if there is a {@link #certificate}.
      *
      * @param deadline the timeout of each call
      */
     AdminChannels connect(Duration deadline) {
-        try {
-            Optional<TlsIdentity> identity = configs().stream()
-                    .findFirst()
-                    .map(config -> config.tls().map(TlsSettings::identity))
-                    .orElseGet(() -> identity(System.getenv()));
-            return AdminChannels.of(identity, deadline);
-        } catch (IOException | IllegalArgumentException e) {
-            throw new CommandFailedException(
-                    ExitCode.USAGE,
-                    new Problem(
-                            "Cannot use the TLS certificate for this command: " + e.getMessage() + ".",
-                            "",
-                            "Specify readable PEM files in the configuration or the environment. See 'Certificates' in"
-                                    + " docs/how-to/operations.md."),
-                    e);
-        }
+        return certificate()
+                .map(own -> new AdminChannels(deadline, own.credentials()))
+                .orElseGet(() -> new AdminChannels(deadline));
     }
 
-    private static Optional<TlsIdentity> identity(Map<String, String> environment) {
-        return TlsVariables.read(environment)
-                .map(named -> new TlsIdentity(named.certificate(), named.key(), named.nodeAuthorities()));
+    /** Returns the caller's certificate, or else that of the node in {@code --config}, which can only read the status. */
+    Optional<TlsMaterial> certificate() {
+        return certificate.read(
+                System.getenv(),
+                configs().stream().findFirst().flatMap(NodeConfig::tls).map(TlsSettings::files));
     }
 
     /**

@@ -2,7 +2,7 @@ package dev.assent.cli.cert;
 
 import dev.assent.api.ResourceName;
 import dev.assent.cli.EmptyDirectory;
-import dev.assent.coordinator.security.Pem;
+import dev.assent.proto.tls.Pem;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

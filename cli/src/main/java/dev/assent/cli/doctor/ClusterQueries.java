@@ -3,13 +3,13 @@ package dev.assent.cli.doctor;
 import dev.assent.api.ClusterId;
 import dev.assent.api.TransactionId;
 import dev.assent.coordinator.util.DialTarget;
+import dev.assent.proto.tls.TlsMaterial;
 import dev.assent.proto.v1.AdminServiceGrpc;
 import dev.assent.proto.v1.CoordinatorServiceGrpc;
 import dev.assent.proto.v1.GetNodeRequest;
 import dev.assent.proto.v1.GetNodeResponse;
 import dev.assent.proto.v1.GetTransactionRequest;
 import dev.assent.proto.v1.InitState;
-import dev.assent.sdk.internal.session.TlsFiles;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
@@ -31,8 +31,9 @@ final class ClusterQueries implements AutoCloseable {
      *
      * @param addresses the {@code host:port} of each node
      */
-    ClusterQueries(List<String> addresses, Optional<TlsFiles> tls) {
-        ChannelCredentials credentials = tls.map(TlsFiles::credentials).orElseGet(InsecureChannelCredentials::create);
+    ClusterQueries(List<String> addresses, Optional<TlsMaterial> tls) {
+        ChannelCredentials credentials =
+                tls.map(TlsMaterial::credentials).orElseGet(InsecureChannelCredentials::create);
         channels = addresses.stream()
                 .map(address -> Grpc.newChannelBuilder(DialTarget.of(address), credentials)
                         .build())

@@ -4,6 +4,7 @@ import dev.assent.api.BranchId;
 import dev.assent.api.ClusterId;
 import dev.assent.api.ResourceName;
 import dev.assent.api.TransactionId;
+import dev.assent.proto.tls.TlsMaterial;
 import dev.assent.protocol.branch.BranchRef;
 import dev.assent.protocol.threephase.AcceptorState;
 import dev.assent.sdk.internal.jdbc.pool.PoolSizesByServer;
@@ -39,10 +40,10 @@ final class DatabaseInspector implements AutoCloseable {
     private final Map<ResourceName, List<StartupProblem>> problems = new LinkedHashMap<>();
     private final Map<ResourceName, String> unreachable = new LinkedHashMap<>();
 
-    DatabaseInspector(DoctorConfig config, JdbcDrivers drivers) {
+    DatabaseInspector(DoctorConfig config, JdbcDrivers drivers, Optional<TlsMaterial> certificate) {
         this.config = config;
         this.drivers = drivers;
-        this.coordinators = new ClusterQueries(config.nodes(), config.tls());
+        this.coordinators = new ClusterQueries(config.nodes(), certificate);
     }
 
     InspectionResult run() {

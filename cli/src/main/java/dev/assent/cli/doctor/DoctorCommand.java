@@ -1,6 +1,7 @@
 package dev.assent.cli.doctor;
 
 import dev.assent.api.ResourceName;
+import dev.assent.cli.CertificateOption;
 import dev.assent.cli.Command;
 import dev.assent.cli.CommandRunner;
 import dev.assent.cli.ExitCode;
@@ -9,9 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.logging.LogManager;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The {@code doctor} command, which checks databases and lists their prepared transactions. */
@@ -78,6 +81,9 @@ public final class DoctorCommand extends Command {
             description = "A JDBC driver to use instead of the bundled drivers (H2, PostgreSQL, MariaDB, MySQL).")
     private List<Path> drivers = List.of();
 
+    @Mixin
+    private CertificateOption certificate = new CertificateOption();
+
     private final Map<String, String> environment;
 
     /** Creates a command that reads the environment of this process. */
@@ -112,7 +118,8 @@ public final class DoctorCommand extends Command {
             }
         }
         try (JdbcDrivers loader = new JdbcDrivers(drivers);
-                DatabaseInspector examination = new DatabaseInspector(config, loader)) {
+                DatabaseInspector examination =
+                        new DatabaseInspector(config, loader, certificate.read(environment, Optional.empty()))) {
             InspectionResult examined = examination.run();
             DoctorReport report = new DoctorReport(examined);
             print(report.json(), report.text(terminal()));
@@ -133,7 +140,6 @@ public final class DoctorCommand extends Command {
                 nodes.isBlank() && given.nodes().isEmpty() ? environment.getOrDefault("ASSENT_NODES", "") : nodes;
         return new DoctorConfig(
                 addresses.isBlank() ? given.nodes() : List.of(addresses.strip().split("\\s*,\\s*")),
-                given.tls(),
                 development || given.development(),
                 given.targets());
     }
@@ -148,7 +154,6 @@ public final class DoctorCommand extends Command {
             String password = environment.getOrDefault("ASSENT_DB_PASSWORD", "");
             return new DoctorConfig(
                     List.of(),
-                    DoctorConfig.tls(environment),
                     development,
                     List.of(new DatabaseTarget(
                             new ResourceName(resource),

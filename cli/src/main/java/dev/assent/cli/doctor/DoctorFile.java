@@ -59,7 +59,6 @@ final class DoctorFile {
                 reader.nodes.isBlank()
                         ? List.of()
                         : List.of(reader.nodes.strip().split("\\s*,\\s*")),
-                DoctorConfig.tls(environment),
                 reader.development,
                 reader.targets);
     }

@@ -30,17 +30,19 @@ class ClusterStatusReportTest {
     private static final ClusterPlan PLAN =
             new ClusterPlan("shop", 1, List.of(new Member(FIRST, "h1", 1, 2), new Member(SECOND, "h2", 1, 2)));
 
-    private final ClusterStatusReport view = new ClusterStatusReport(new ClusterSurvey(List.of(
-            node(
-                    FIRST,
-                    new ShardStatus.Leadership(Optional.of(FIRST), 7, true),
-                    new ShardStatus.Progress(120, 119),
-                    new ShardStatus.Disk(3 << 20, 5 << 10, 41)),
-            node(
-                    SECOND,
-                    new ShardStatus.Leadership(Optional.of(FIRST), 6, false),
-                    new ShardStatus.Progress(110, 100),
-                    new ShardStatus.Disk(2 << 20, 0, 38)))));
+    private final ClusterStatusReport view = new ClusterStatusReport(
+            new ClusterSurvey(List.of(
+                    node(
+                            FIRST,
+                            new ShardStatus.Leadership(Optional.of(FIRST), 7, true),
+                            new ShardStatus.Progress(120, 119),
+                            new ShardStatus.Disk(3 << 20, 5 << 10, 41)),
+                    node(
+                            SECOND,
+                            new ShardStatus.Leadership(Optional.of(FIRST), 6, false),
+                            new ShardStatus.Progress(110, 100),
+                            new ShardStatus.Disk(2 << 20, 0, 38)))),
+            false);
 
     private static NodeResponse node(
             NodeId id, ShardStatus.Leadership leadership, ShardStatus.Progress progress, ShardStatus.Disk disk) {

@@ -6,7 +6,7 @@ import dev.assent.cli.CommandRunner;
 import dev.assent.cli.ExitCode;
 import dev.assent.cli.Terminal;
 import dev.assent.cli.node.CoordinatorCommands;
-import dev.assent.coordinator.security.Pem;
+import dev.assent.proto.tls.Pem;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -19,6 +19,13 @@ final class ConfigKeys {
                     + " port (./assent faults), and three-phase commit, whose peers are not authenticated yet. Shown in"
                     + " the cluster status.");
 
+    static final ConfigKey<Boolean> INSECURE = ConfigKey.withDefault(
+            "insecure",
+            ValueType.FLAG,
+            "false",
+            "Lets a node start without TLS outside development mode. Any host that reaches the node's ports can then"
+                    + " complete any transaction and write the Raft log. Shown in the cluster status.");
+
     static final ConfigKey<String> CLUSTER_NAME = ConfigKey.required(
             "cluster.name",
             ValueType.CLUSTER_NAME,
@@ -77,26 +84,25 @@ final class ConfigKeys {
             ValueType.FILE,
             "none: TLS is off",
             "This node's certificate, followed by any intermediate certificates. It must name the host of the member"
-                    + " entry, and is presented to both clients and nodes. Requires tls.key, tls.node-authorities and"
-                    + " tls.client-authorities.");
+                    + " entry, have one URI whose path starts with /node/, and be valid for both servers and clients."
+                    + " Requires tls.key, tls.authorities and tls.access.");
     static final ConfigKey<Path> PRIVATE_KEY = ConfigKey.derived(
             "tls.key",
             ValueType.FILE,
             "none",
-            "The certificate's private key: RSA or EC, in unencrypted PKCS#8. Make it readable only by the node's"
-                    + " user.");
-    static final ConfigKey<Path> NODE_AUTHORITIES = ConfigKey.derived(
-            "tls.node-authorities",
+            "The certificate's private key: RSA or EC, unencrypted, in PKCS#8, PKCS#1 or SEC1 format. Make it readable"
+                    + " only by the node's user.");
+    static final ConfigKey<Path> AUTHORITIES = ConfigKey.derived(
+            "tls.authorities",
             ValueType.FILE,
             "none",
-            "The certificate authorities for nodes and operators. Their certificates permit writing the Raft log and"
-                    + " running every command.");
-    static final ConfigKey<Path> CLIENT_AUTHORITIES = ConfigKey.derived(
-            "tls.client-authorities",
-            ValueType.FILE,
+            "The certificate authorities for nodes, services and users. Each can issue any identity.");
+    static final ConfigKey<Path> ACCESS = ConfigKey.derived(
+            "tls.access",
+            ValueType.YAML_FILE,
             "none",
-            "The certificate authorities for applications. Their certificates permit beginning transactions and taking"
-                    + " part in them.");
+            "The access file, which grants a role to each identity and lists revoked certificates. Use the same file"
+                    + " on all nodes. Changes apply within seconds.");
 
     static final ConfigKey<Duration> TIMEOUT = ConfigKey.withDefault(
             "transactions.timeout",
@@ -184,6 +190,7 @@ final class ConfigKeys {
     /** All settings except the members, in the order of the configuration reference. */
     static final List<ConfigKey<?>> SCALARS = List.of(
             DEVELOPMENT,
+            INSECURE,
             CLUSTER_NAME,
             SHARDS,
             NODE_ID,
@@ -196,8 +203,8 @@ final class ConfigKeys {
             LOG_FORMAT,
             CERTIFICATE,
             PRIVATE_KEY,
-            NODE_AUTHORITIES,
-            CLIENT_AUTHORITIES,
+            AUTHORITIES,
+            ACCESS,
             TIMEOUT,
             TIMEOUT_CAP,
             PREPARE_TIMEOUT,
@@ -212,7 +219,7 @@ final class ConfigKeys {
             LOG_BOUND);
 
     /** The TLS settings, which must be set together or not at all. */
-    static final List<ConfigKey<Path>> TLS = List.of(CERTIFICATE, PRIVATE_KEY, NODE_AUTHORITIES, CLIENT_AUTHORITIES);
+    static final List<ConfigKey<Path>> TLS = List.of(CERTIFICATE, PRIVATE_KEY, AUTHORITIES, ACCESS);
 
     /** The settings of each member entry. */
     static final List<ConfigKey<?>> MEMBER = List.of(MEMBER_ID, MEMBER_HOST, MEMBER_CLIENT_PORT, MEMBER_RAFT_PORT);

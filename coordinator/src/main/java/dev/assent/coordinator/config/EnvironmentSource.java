@@ -23,7 +23,7 @@ final class EnvironmentSource {
     private static final String PREFIX = "ASSENT_";
 
     /** Variables that the launcher and the CLI read. */
-    private static final Set<String> NON_NODE_VARIABLES = Set.of("ASSENT_JVM_OPTIONS", "ASSENT_NODES");
+    private static final Set<String> NON_NODE_VARIABLES = Set.of("ASSENT_JVM_OPTIONS", "ASSENT_NODES", "ASSENT_CERTS");
 
     /** Variables that Kubernetes sets in every pod for a service whose name starts with "assent". */
     private static final Pattern KUBERNETES_VARIABLES =

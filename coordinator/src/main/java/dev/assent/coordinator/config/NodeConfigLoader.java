@@ -150,7 +150,7 @@ public final class NodeConfigLoader {
     }
 
     private ConfigError error(TlsConfigValidator.FileError found) {
-        ConfigKey<Path> key = found.key();
+        ConfigKey<?> key = found.key();
         ConfigLocation where = raw.find(key.path()).map(RawConfig.Value::where).orElse(fileLocation());
         return new ConfigError(where, key.path(), found.problem(), key.type().allowed());
     }

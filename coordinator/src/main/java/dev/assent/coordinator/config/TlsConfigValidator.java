@@ -1,10 +1,13 @@
 package dev.assent.coordinator.config;
 
-import dev.assent.coordinator.security.Pem;
-import dev.assent.coordinator.security.PemException;
-import dev.assent.coordinator.security.TlsIdentity;
+import dev.assent.proto.tls.CertificateIdentity;
+import dev.assent.proto.tls.Pem;
+import dev.assent.proto.tls.PemException;
+import dev.assent.proto.tls.TlsFiles;
+import dev.assent.protocol.access.Role;
 import java.nio.file.Path;
 import java.security.PrivateKey;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,10 +24,10 @@ final class TlsConfigValidator {
     private final List<FileError> errors = new ArrayList<>();
 
     /** An error in the file that a setting refers to. */
-    record FileError(ConfigKey<Path> key, String problem) {}
+    record FileError(ConfigKey<?> key, String problem) {}
 
-    private interface PemReader<T> {
-        T read(Path file) throws PemException;
+    private interface FileReader<T> {
+        T read(Path file) throws PemException, InvalidConfigException;
     }
 
     /** @param resolved resolves a path from the configuration */
@@ -37,28 +40,31 @@ final class TlsConfigValidator {
     Optional<TlsSettings> settings() {
         return settings.find(ConfigKeys.CERTIFICATE)
                 .map(certificate -> new TlsSettings(
-                        new TlsIdentity(
+                        new TlsFiles(
                                 resolved.apply(certificate),
                                 resolved.apply(settings.get(ConfigKeys.PRIVATE_KEY)),
-                                resolved.apply(settings.get(ConfigKeys.NODE_AUTHORITIES))),
-                        resolved.apply(settings.get(ConfigKeys.CLIENT_AUTHORITIES))));
+                                resolved.apply(settings.get(ConfigKeys.AUTHORITIES))),
+                        resolved.apply(settings.get(ConfigKeys.ACCESS))));
     }
 
     List<FileError> check() {
         if (ConfigKeys.TLS.stream().noneMatch(key -> settings.find(key).isPresent())) {
-            return List.of();
+            if (!isSet(ConfigKeys.INSECURE) && !isSet(ConfigKeys.DEVELOPMENT)) {
+                errors.add(new FileError(
+                        ConfigKeys.CERTIFICATE,
+                        "missing: without TLS, any host that reaches the node can complete any transaction. Create"
+                                + " certificates with ./assent cert init, or accept that risk with 'insecure: true'"));
+            }
+            return errors;
+        } else if (isSet(ConfigKeys.INSECURE)) {
+            errors.add(new FileError(ConfigKeys.INSECURE, "contradicts the tls section; remove one of them"));
         }
         Optional<List<X509Certificate>> chain = read(ConfigKeys.CERTIFICATE, Pem::certificates);
         Optional<PrivateKey> key = read(ConfigKeys.PRIVATE_KEY, Pem::key);
-        List<X509Certificate> ofNodes =
-                read(ConfigKeys.NODE_AUTHORITIES, Pem::certificates).orElse(List.of());
-        List<X509Certificate> ofClients =
-                read(ConfigKeys.CLIENT_AUTHORITIES, Pem::certificates).orElse(List.of());
-        if (ofClients.stream().anyMatch(ofNodes::contains)) {
-            errors.add(new FileError(
-                    ConfigKeys.CLIENT_AUTHORITIES,
-                    "contains an authority that is also in " + ConfigKeys.NODE_AUTHORITIES.path()
-                            + ", so every application could write the Raft log"));
+        var unused = read(ConfigKeys.AUTHORITIES, Pem::certificates);
+        Optional<AccessPolicy> access = read(ConfigKeys.ACCESS, AccessPolicy::read);
+        if (chain.isPresent() && access.isPresent()) {
+            checkOwnRole(chain.get().get(0), access.get());
         }
         if (chain.isPresent()
                 && key.isPresent()
@@ -68,7 +74,23 @@ final class TlsConfigValidator {
         return errors;
     }
 
-    private <T> Optional<T> read(ConfigKey<Path> key, PemReader<T> reading) {
+    private boolean isSet(ConfigKey<Boolean> flag) {
+        return settings.find(flag).orElse(false);
+    }
+
+    private void checkOwnRole(X509Certificate certificate, AccessPolicy access) {
+        try {
+            String identity = CertificateIdentity.of(certificate);
+            if (access.callerOf(identity).filter(own -> own.role() == Role.NODE).isEmpty()) {
+                errors.add(
+                        new FileError(ConfigKeys.CERTIFICATE, identity + " does not have the role node in tls.access"));
+            }
+        } catch (CertificateException e) {
+            errors.add(new FileError(ConfigKeys.CERTIFICATE, String.valueOf(e.getMessage())));
+        }
+    }
+
+    private <T> Optional<T> read(ConfigKey<Path> key, FileReader<T> reading) {
         Optional<Path> file = settings.find(key).map(resolved);
         if (file.isEmpty()) {
             errors.add(new FileError(key, "missing: set all four TLS files or none"));
@@ -76,7 +98,7 @@ final class TlsConfigValidator {
         }
         try {
             return Optional.of(reading.read(file.get()));
-        } catch (PemException e) {
+        } catch (PemException | InvalidConfigException e) {
             errors.add(new FileError(key, String.valueOf(e.getMessage())));
             return Optional.empty();
         }

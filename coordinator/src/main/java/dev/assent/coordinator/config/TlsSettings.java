@@ -1,12 +1,22 @@
 package dev.assent.coordinator.config;
 
-import dev.assent.coordinator.security.TlsIdentity;
+import dev.assent.proto.tls.TlsFiles;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * The node's mutual TLS settings.
  *
- * @param identity the node's certificate and key, and the authorities for nodes and operators
- * @param clientAuthorities the certificate authorities for applications
+ * @param files the node's certificate and key, and the trusted authorities
+ * @param access the access file, which grants roles to identities
  */
-public record TlsSettings(TlsIdentity identity, Path clientAuthorities) {}
+public record TlsSettings(TlsFiles files, Path access) {
+    static {
+        // Disable session resumption: a resumed session presents no certificate. Netty reads these properties once,
+        // before its first connection.
+        System.setProperty("jdk.tls.server.enableSessionTicketExtension", "false");
+        for (String netty : List.of("io.grpc.netty.shaded", "org.apache.ratis.thirdparty")) {
+            System.setProperty(netty + ".io.netty.handler.ssl.openssl.sessionCacheServer", "false");
+        }
+    }
+}

@@ -49,6 +49,7 @@ record ValueType<T>(String allowed, Function<String, T> parser) {
         default -> throw new IllegalArgumentException("neither text nor json");
     });
     static final ValueType<Path> PATH = path("a directory; relative to the configuration file");
+    static final ValueType<Path> YAML_FILE = path("a YAML file; relative to the configuration file");
     static final ValueType<Path> FILE = path("a PEM file; relative to the configuration file");
 
     private static ValueType<Path> path(String allowed) {

@@ -10,7 +10,7 @@ import javax.net.ssl.TrustManager;
  * @param host the address to bind; may differ from the advertised address
  * @param port the port to bind, 1 to 65,535; it must be fixed, so that peers find it after a restart
  * @param tls mutual TLS between members. Without it, any host that reaches the port can write the log. Ratis does no
- *     authorization, so the certificate authority must sign only for members
+ *     authorization, so the trust manager must accept only nodes
  */
 public record RaftEndpoint(String host, int port, Optional<MutualTls> tls) {
     public RaftEndpoint {

@@ -1,126 +1,110 @@
 package dev.assent.coordinator.security;
 
+import dev.assent.coordinator.config.AccessPolicy;
+import dev.assent.coordinator.config.InvalidConfigException;
+import dev.assent.coordinator.config.TlsSettings;
+import dev.assent.proto.net.ConnectionAdmission;
+import dev.assent.proto.tls.CertificateIdentity;
+import dev.assent.proto.tls.IdentityTrustManager;
+import dev.assent.proto.tls.TlsMaterial;
+import dev.assent.protocol.access.Caller;
+import dev.assent.protocol.access.Role;
 import io.grpc.ServerCredentials;
 import io.grpc.TlsServerCredentials;
 import io.grpc.util.AdvancedTlsX509KeyManager;
-import io.grpc.util.AdvancedTlsX509TrustManager;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.PrivateKey;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds a node's certificate and trusted certificate authorities. Reloads the files every few seconds, so that
- * certificates can be renewed without a restart. Open connections are not affected. An invalid or incomplete change is
- * logged and ignored.
+ * Holds a node's certificate, its trusted authorities and its access file, and authenticates connections with them.
  *
- * <p>Nodes and applications have separate authorities, so that applications cannot write the Raft log. A certificate
- * from a node authority permits every operation. Thread-safe.
+ * <p>Reloads the files every two seconds, and then closes each watched connection that has lost part of its grant, its
+ * authority or its validity. An invalid or incomplete change is logged and ignored. Thread-safe.
  */
 public final class NodeCertificates implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeCertificates.class);
-    private static final long RELOAD_INTERVAL_SECONDS = 5;
-    private static final Duration EXPIRY_WARNING_PERIOD = Duration.ofDays(30);
-    private static final String VERDICT = "dev.assent.isOfNode";
-    private static final int MAX_CHAIN_LENGTH = 4;
+    private static final long RELOAD_INTERVAL_SECONDS = 2;
+    private static final Duration DENIAL_LOG_INTERVAL = Duration.ofSeconds(10);
+    private static final String VERDICT = "dev.assent.verdict";
 
-    private final TlsIdentity identity;
-    private final Path clientAuthorities;
+    private final TlsSettings settings;
     private final AdvancedTlsX509KeyManager keyManager = new AdvancedTlsX509KeyManager();
-    private final AdvancedTlsX509TrustManager nodes;
-    private final AdvancedTlsX509TrustManager nodesAndClients;
+    private final List<ConnectionAdmission> ports = new CopyOnWriteArrayList<>();
+    private final AtomicLong denials = new AtomicLong();
     private final ScheduledExecutorService reloader = Executors.newSingleThreadScheduledExecutor(work -> {
         Thread thread = new Thread(work, "assent-certificates");
         thread.setDaemon(true);
         return thread;
     });
-    // Written by one thread at a time.
-    private volatile TlsFiles files;
-    private volatile X509TrustManager nodeOnlyTrustManager;
-    private volatile String lastLoggedError = "";
-    private volatile Instant warned = Instant.MIN;
+    private volatile Instant denialLogged = Instant.MIN;
+    // Written by the reloader only.
+    private volatile Loaded loaded;
+    private List<String> loggedErrors = List.of();
+    private Instant warned = Instant.MIN;
+
+    /** The contents of the files. */
+    private record Loaded(TlsMaterial material, X509ExtendedTrustManager chains, AccessPolicy access) {}
 
     /**
-     * A cached authorization result.
+     * The cached authentication of a connection. Path validation is expensive, and the peer controls the chain.
      *
-     * @param trustManager the trust manager that produced the result; a reloaded trust manager may decide differently
+     * @param basis the files that produced the result
+     * @param caller the last grant; null if the connection never had one
+     * @param denial empty if the connection has access. The denial of a connection that had a grant is permanent
      */
-    private record CachedResult(X509TrustManager trustManager, boolean isNodeCertificate) {}
+    private record Verdict(
+            Loaded basis, Instant validUntil, @Nullable Caller caller, String denial) {}
 
-    /** The parsed contents of the files. */
-    private record TlsFiles(
-            List<X509Certificate> chain,
-            PrivateKey key,
-            List<X509Certificate> nodeAuthorities,
-            List<X509Certificate> clientAuthorities) {
-
-        static TlsFiles read(TlsIdentity identity, Path clientAuthorities) throws PemException {
-            TlsFiles read = new TlsFiles(
-                    Pem.certificates(identity.certificate()),
-                    Pem.key(identity.key()),
-                    Pem.certificates(identity.nodeAuthorities()),
-                    Pem.certificates(clientAuthorities));
-            if (!Pem.isKeyPair(read.key, read.chain.get(0).getPublicKey())) {
-                throw new PemException(
-                        identity.key(), "the key does not match the certificate " + identity.certificate());
-            }
-            return read;
-        }
-
-        List<X509Certificate> authorities() {
-            return Stream.concat(nodeAuthorities.stream(), clientAuthorities.stream())
-                    .toList();
-        }
-    }
-
-    private NodeCertificates(TlsIdentity identity, Path clientAuthorities)
-            throws IOException, GeneralSecurityException {
-        this.identity = identity;
-        this.clientAuthorities = clientAuthorities;
-        this.nodes = AdvancedTlsX509TrustManager.newBuilder().build();
-        this.nodesAndClients = AdvancedTlsX509TrustManager.newBuilder().build();
-        use(TlsFiles.read(identity, clientAuthorities));
+    private NodeCertificates(TlsSettings settings, TlsMaterial material, AccessPolicy access) {
+        this.settings = settings;
+        this.loaded = use(material, access);
     }
 
     /**
      * Loads the files and keeps reloading them until closed.
      *
-     * @param clientAuthorities the certificate authorities for applications
      * @throws IOException if a file is unreadable or invalid
      */
-    public static NodeCertificates open(TlsIdentity identity, Path clientAuthorities) throws IOException {
+    public static NodeCertificates open(TlsSettings settings) throws IOException {
         try {
-            NodeCertificates opened = new NodeCertificates(identity, clientAuthorities);
+            NodeCertificates opened =
+                    new NodeCertificates(settings, settings.files().read(), AccessPolicy.read(settings.access()));
             var unused = opened.reloader.scheduleWithFixedDelay(
-                    opened::reload, RELOAD_INTERVAL_SECONDS, RELOAD_INTERVAL_SECONDS, TimeUnit.SECONDS);
+                    opened::refresh, RELOAD_INTERVAL_SECONDS, RELOAD_INTERVAL_SECONDS, TimeUnit.SECONDS);
             return opened;
-        } catch (GeneralSecurityException e) {
-            throw new PemException(identity.certificate(), "cannot be used: " + e.getMessage(), e);
+        } catch (InvalidConfigException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 
-    /** Returns the credentials for the client port, which require a certificate from a node or client authority. */
+    /**
+     * Returns the credentials for the client port. The handshake requires only a valid chain, so that a caller without a
+     * grant receives an error that it can act on.
+     */
     public ServerCredentials server() {
         return TlsServerCredentials.newBuilder()
                 .keyManager(keyManager)
-                .trustManager(new IssuerHidingTrustManager(nodesAndClients))
+                .trustManager(new IdentityTrustManager(() -> loaded.chains(), chain -> {}))
                 .clientAuth(TlsServerCredentials.ClientAuth.REQUIRE)
                 .build();
     }
@@ -130,93 +114,179 @@ public final class NodeCertificates implements AutoCloseable {
         return keyManager;
     }
 
-    /** Returns a trust manager that accepts only node certificates. */
+    /** Returns a trust manager that accepts only nodes, as clients and as servers. */
     public TrustManager nodes() {
-        return new IssuerHidingTrustManager(nodes);
+        return new IdentityTrustManager(() -> loaded.chains(), chain -> {
+            Caller peer = callerOf(chain, loaded.access());
+            if (peer.role() != Role.NODE) {
+                throw new CertificateException(peer.identity() + " is not a node");
+            }
+        });
+    }
+
+    /** Returns this node's current certificate. */
+    public X509Certificate certificate() {
+        return loaded.material().chain().get(0);
+    }
+
+    /** Returns the checksum of the access file that is in force. */
+    public String accessHash() {
+        return loaded.access().hash();
+    }
+
+    /** Returns the number of denied calls since the node started. */
+    public long denials() {
+        return denials.get();
+    }
+
+    /** Counts a denied call. Logs at most one in ten seconds, because the caller chooses how many there are. */
+    public void denied(String call, String reason) {
+        long total = denials.incrementAndGet();
+        Instant now = Instant.now();
+        if (denialLogged.isBefore(now.minus(DENIAL_LOG_INTERVAL))) {
+            denialLogged = now;
+            LOG.warn("Denied a call: call={}, cause={}, deniedSinceStart={}", call, reason, total);
+        }
     }
 
     /**
-     * Returns whether the peer's certificate comes from a node authority. Caches the result in the session, because
-     * path validation is expensive and the peer controls the chain.
+     * Returns the peer of a connection with its current grant.
+     *
+     * @throws CertificateException if the peer has no access, or has lost some since it connected; the message is safe
+     *     to log and to send to the peer
      */
-    public boolean isNodeCertificate(SSLSession connection) {
-        X509TrustManager trustManager = nodeOnlyTrustManager;
-        if (connection.getValue(VERDICT) instanceof CachedResult known && known.trustManager() == trustManager) {
-            return known.isNodeCertificate();
+    public Caller authenticate(SSLSession connection) throws CertificateException {
+        Loaded current = loaded;
+        Verdict verdict;
+        // Without the lock, a slow thread could replace a denial with the result for older files.
+        synchronized (connection) {
+            verdict = (Verdict) connection.getValue(VERDICT);
+            if (verdict == null
+                    || (verdict.basis() != current
+                            && (verdict.caller() == null || verdict.denial().isEmpty()))) {
+                verdict = judge(connection, loaded, verdict == null ? null : verdict.caller());
+                connection.putValue(VERDICT, verdict);
+            }
         }
-        boolean isNodeCertificate = isTrusted(connection, trustManager);
-        connection.putValue(VERDICT, new CachedResult(trustManager, isNodeCertificate));
-        return isNodeCertificate;
+        Caller caller = verdict.caller();
+        if (caller == null || !verdict.denial().isEmpty()) {
+            throw new CertificateException(verdict.denial());
+        } else if (Instant.now().isAfter(verdict.validUntil())) {
+            throw new CertificateException(
+                    "the certificate of " + caller.identity() + " expired at " + verdict.validUntil());
+        }
+        return caller;
     }
 
-    private static boolean isTrusted(SSLSession connection, X509TrustManager trustManager) {
+    private static Verdict judge(SSLSession connection, Loaded basis, @Nullable Caller earlier) {
         try {
-            X509Certificate[] chain = Stream.of(connection.getPeerCertificates())
-                    .limit(MAX_CHAIN_LENGTH)
+            List<X509Certificate> chain = Stream.of(connection.getPeerCertificates())
                     .map(X509Certificate.class::cast)
-                    .toArray(X509Certificate[]::new);
-            // The handshake validated a path to some authority, but the chain may contain certificates outside that
-            // path. Validate it again against the node authorities only.
-            trustManager.checkClientTrusted(chain, "UNKNOWN");
+                    .toList();
+            Caller caller = callerOf(chain, basis.access());
+            if (!isTrusted(chain, basis)) {
+                throw new CertificateException("the certificate of " + caller.identity() + " is no longer trusted");
+            } else if (earlier != null && !caller.includes(earlier)) {
+                throw new CertificateException("the grant of " + caller.identity() + " was reduced; connect again");
+            }
+            Instant validUntil = chain.stream()
+                    .map(certificate -> certificate.getNotAfter().toInstant())
+                    .min(Comparator.naturalOrder())
+                    .orElseThrow();
+            return new Verdict(basis, validUntil, caller, "");
+        } catch (SSLPeerUnverifiedException | CertificateException e) {
+            return new Verdict(basis, Instant.MIN, earlier, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static boolean isTrusted(List<X509Certificate> chain, Loaded basis) {
+        try {
+            basis.chains().checkClientTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
             return true;
-        } catch (SSLPeerUnverifiedException | GeneralSecurityException e) {
+        } catch (CertificateException e) {
             return false;
         }
     }
 
-    /** Reads the files and applies their contents if they changed. */
-    void reload() {
+    private static Caller callerOf(List<X509Certificate> chain, AccessPolicy access) throws CertificateException {
+        String identity = CertificateIdentity.of(chain.get(0));
+        if (chain.stream().anyMatch(certificate -> access.revoked().contains(certificate.getSerialNumber()))) {
+            throw new CertificateException("the certificate of " + identity + " is revoked");
+        }
+        return access.callerOf(identity)
+                .orElseThrow(() -> new CertificateException(identity + " has no entry in the access file"));
+    }
+
+    /** Watches the connections of a port, and closes each once its peer has lost access. */
+    public void watch(ConnectionAdmission port) {
+        ports.add(port);
+    }
+
+    private void refresh() {
         try {
-            TlsFiles found = TlsFiles.read(identity, clientAuthorities);
-            if (!found.equals(files)) {
-                use(found);
-                LOG.info(
-                        "Reloaded the certificate and authorities: validUntil={}",
-                        found.chain().get(0).getNotAfter().toInstant());
-            }
-            lastLoggedError = "";
-            warnOfExpiry(found.chain().get(0), Instant.now());
-        } catch (IOException | GeneralSecurityException | RuntimeException e) {
-            String why = String.valueOf(e.getMessage());
-            if (!why.equals(lastLoggedError)) {
-                lastLoggedError = why;
-                LOG.warn("Could not reload the TLS files, keeping the current certificates: cause={}", why);
-            }
+            reload();
+            warnOfExpiry(certificate(), Instant.now());
+            ports.forEach(port -> port.closeIf(this::hasLostAccess));
+        } catch (RuntimeException e) {
+            // An uncaught exception would cancel the timer, and with it every later revocation.
+            LOG.error("Could not check the certificates of open connections", e);
         }
     }
 
-    /** Warns once a day before the certificate expires. After expiry, new connections to this node fail. */
+    private boolean hasLostAccess(SSLSession session) {
+        try {
+            Caller unused = authenticate(session);
+            return false;
+        } catch (CertificateException e) {
+            denied("an open connection", String.valueOf(e.getMessage()));
+            return true;
+        }
+    }
+
+    /** Reads each part on its own, so that a failed renewal does not hold back a revocation. */
+    private void reload() {
+        List<String> errors = new ArrayList<>();
+        TlsMaterial material = loaded.material();
+        AccessPolicy access = loaded.access();
+        try {
+            material = settings.files().read();
+        } catch (IOException e) {
+            errors.add(String.valueOf(e.getMessage()));
+        }
+        try {
+            access = AccessPolicy.read(settings.access());
+        } catch (InvalidConfigException e) {
+            errors.addAll(e.errors());
+        }
+        if (!errors.isEmpty() && !errors.equals(loggedErrors)) {
+            LOG.error("Could not reload a TLS file, keeping its previous contents: cause={}", errors);
+        }
+        loggedErrors = errors;
+        if (!material.equals(loaded.material()) || !access.equals(loaded.access())) {
+            loaded = use(material, access);
+            LOG.info(
+                    "Reloaded the TLS files: validUntil={}, accessHash={}",
+                    certificate().getNotAfter().toInstant(),
+                    access.hash());
+        }
+    }
+
+    /** Warns once a day in the last fifth of the certificate's life. After expiry, connections of this node fail. */
     private void warnOfExpiry(X509Certificate certificate, Instant now) {
         Instant end = certificate.getNotAfter().toInstant();
-        if (end.minus(EXPIRY_WARNING_PERIOD).isBefore(now) && warned.isBefore(now.minus(Duration.ofDays(1)))) {
+        Duration life = Duration.between(certificate.getNotBefore().toInstant(), end);
+        if (end.minus(life.dividedBy(5)).isBefore(now) && warned.isBefore(now.minus(Duration.ofDays(1)))) {
             warned = now;
             LOG.warn(
-                    "The node certificate expires soon, renew it: file={}, validUntil={}", identity.certificate(), end);
+                    "The node certificate expires soon, renew it: file={}, validUntil={}",
+                    settings.files().certificate(),
+                    end);
         }
     }
 
-    private void use(TlsFiles found) throws IOException, GeneralSecurityException {
-        nodeOnlyTrustManager = trusting(found.nodeAuthorities());
-        nodes.updateTrustCredentials(found.nodeAuthorities().toArray(X509Certificate[]::new));
-        nodesAndClients.updateTrustCredentials(found.authorities().toArray(X509Certificate[]::new));
-        keyManager.updateIdentityCredentials(found.chain().toArray(X509Certificate[]::new), found.key());
-        files = found;
-    }
-
-    private static X509TrustManager trusting(List<X509Certificate> authorities)
-            throws IOException, GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-        store.load(null, null);
-        for (X509Certificate authority : authorities) {
-            store.setCertificateEntry(Integer.toString(store.size()), authority);
-        }
-        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(store);
-        return Stream.of(factory.getTrustManagers())
-                .filter(X509TrustManager.class::isInstance)
-                .map(X509TrustManager.class::cast)
-                .findFirst()
-                .orElseThrow(() -> new GeneralSecurityException("This Java runtime has no X.509 trust manager."));
+    private Loaded use(TlsMaterial material, AccessPolicy access) {
+        keyManager.updateIdentityCredentials(material.chain().toArray(X509Certificate[]::new), material.key());
+        return new Loaded(material, material.trustManager(), access);
     }
 
     @Override

@@ -1,4 +1,4 @@
-/** Loads and reloads the certificates and keys for mutual TLS. Authorization rules are defined elsewhere. */
+/** Authenticates the peers of a node, and defines the rule for each call and frame. */
 @NullMarked
 package dev.assent.coordinator.security;
 

@@ -1,45 +1,24 @@
 package dev.assent.coordinator.server;
 
 import dev.assent.coordinator.api.RpcErrors;
+import dev.assent.coordinator.security.AccessRules;
+import dev.assent.coordinator.security.Callers;
 import dev.assent.coordinator.security.NodeCertificates;
-import dev.assent.proto.v1.AdminServiceGrpc;
-import dev.assent.proto.v1.CoordinatorServiceGrpc;
+import dev.assent.protocol.access.Caller;
+import io.grpc.Contexts;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.security.cert.CertificateException;
+import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import javax.net.ssl.SSLSession;
 
-/**
- * Restricts cluster changes and manual resolution to callers with a node or operator certificate. Read-only calls are
- * open to applications.
- */
+/** Authenticates each call, checks the caller's role against {@link AccessRules}, and passes the caller to the handler. */
 final class AuthorizationInterceptor implements ServerInterceptor {
-    /** The methods that applications may call. A new method is operator-only until it is listed here. */
-    private static final Set<String> APPLICATION_METHODS = Stream.of(
-                    AdminServiceGrpc.getGetNodeMethod(),
-                    AdminServiceGrpc.getGetStatusMethod(),
-                    CoordinatorServiceGrpc.getBeginMethod(),
-                    CoordinatorServiceGrpc.getCommitMethod(),
-                    CoordinatorServiceGrpc.getRollbackMethod(),
-                    CoordinatorServiceGrpc.getGetOutcomeMethod(),
-                    CoordinatorServiceGrpc.getGetTransactionMethod(),
-                    CoordinatorServiceGrpc.getListTransactionsMethod(),
-                    CoordinatorServiceGrpc.getGetActivityMethod())
-            .map(MethodDescriptor::getFullMethodName)
-            .collect(Collectors.toUnmodifiableSet());
-
-    private static final Set<String> RESTRICTED_SERVICES =
-            Set.of(AdminServiceGrpc.SERVICE_NAME, CoordinatorServiceGrpc.SERVICE_NAME);
-
     private final NodeCertificates certificates;
 
     AuthorizationInterceptor(NodeCertificates certificates) {
@@ -49,25 +28,29 @@ final class AuthorizationInterceptor implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        MethodDescriptor<Q, A> method = call.getMethodDescriptor();
-        if (!isOperatorOnly(method) || isOperator(call)) {
-            return next.startCall(call, headers);
+        String method = call.getMethodDescriptor().getFullMethodName();
+        Caller caller;
+        try {
+            caller = certificates.authenticate(
+                    Objects.requireNonNull(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION)));
+        } catch (CertificateException e) {
+            return deny(call, String.valueOf(e.getMessage()));
         }
-        StatusRuntimeException refusal = RpcErrors.failure(
-                Status.Code.PERMISSION_DENIED,
-                "OPERATORS_ONLY",
-                method.getBareMethodName() + " requires a certificate issued by one of the tls.node-authorities.");
+        if (!AccessRules.allows(caller, method)) {
+            return deny(
+                    call,
+                    caller.identity() + " has the role " + caller.role() + ", but the call requires one of "
+                            + AccessRules.CALLS.getOrDefault(method, List.of()));
+        }
+        return Contexts.interceptCall(Callers.contextOf(caller), call, headers, next);
+    }
+
+    private <Q> ServerCall.Listener<Q> deny(ServerCall<Q, ?> call, String reason) {
+        String method = String.valueOf(call.getMethodDescriptor().getBareMethodName());
+        certificates.denied(method, reason);
+        StatusRuntimeException refusal =
+                RpcErrors.failure(Status.Code.PERMISSION_DENIED, "DENIED", method + " is denied: " + reason + ".");
         call.close(refusal.getStatus(), Objects.requireNonNull(refusal.getTrailers()));
         return new ServerCall.Listener<>() {};
-    }
-
-    private static boolean isOperatorOnly(MethodDescriptor<?, ?> method) {
-        return RESTRICTED_SERVICES.contains(method.getServiceName())
-                && !APPLICATION_METHODS.contains(method.getFullMethodName());
-    }
-
-    private boolean isOperator(ServerCall<?, ?> call) {
-        SSLSession connection = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-        return connection != null && certificates.isNodeCertificate(connection);
     }
 }

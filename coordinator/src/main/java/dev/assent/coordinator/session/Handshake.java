@@ -3,7 +3,9 @@ package dev.assent.coordinator.session;
 import dev.assent.api.ClusterId;
 import dev.assent.api.InstanceId;
 import dev.assent.api.ResourceName;
+import dev.assent.proto.tls.CertificateIdentity;
 import dev.assent.proto.v1.Hello;
+import dev.assent.protocol.access.Caller;
 import dev.assent.protocol.threephase.AcceptorAddresses;
 import io.grpc.Status.Code;
 import java.util.LinkedHashSet;
@@ -41,7 +43,7 @@ sealed interface Handshake {
     /** The instance is refused. */
     record Refused(StreamRefusal refusal) implements Handshake {}
 
-    static Handshake of(Hello hello, ClusterId cluster) {
+    static Handshake of(Hello hello, ClusterId cluster, Caller caller) {
         int oldest = hello.getOldestVersion();
         int newest = hello.getNewestVersion();
         if (oldest < 1 || newest < oldest) {
@@ -62,6 +64,16 @@ sealed interface Handshake {
                                 + cluster);
             }
             InstanceId instance = new InstanceId(hello.getInstance());
+            if (!caller.identity().isAnonymous() && !isProved(hello, caller)) {
+                return denied("the nonce does not prove instance " + instance + " for " + caller.identity()
+                        + ". If the certificate's identity has changed, restart the service");
+            }
+            for (ResourceName resource : resources(hello.getResourcesList())) {
+                if (!caller.mayServe(resource)) {
+                    return denied(caller.identity() + " may not serve resource '" + resource
+                            + "'. Add the resource to its 'serves' list in the access file");
+                }
+            }
             String peerAddress =
                     hello.getPeerAddress().isEmpty() ? "" : AcceptorAddresses.checkedAddress(hello.getPeerAddress());
             return new Accepted(
@@ -74,6 +86,18 @@ sealed interface Handshake {
         } catch (IllegalArgumentException malformed) {
             return invalid(malformed.getMessage());
         }
+    }
+
+    private static boolean isProved(Hello hello, Caller caller) {
+        String nonce = hello.getNonce();
+        return nonce.length() >= 16
+                && nonce.length() <= 64
+                && CertificateIdentity.instanceId(caller.identity().name(), nonce)
+                        .equals(hello.getInstance());
+    }
+
+    private static Handshake denied(String text) {
+        return new Refused(StreamRefusal.denied(text));
     }
 
     private static String name(Hello hello, InstanceId instance) {

@@ -1,10 +1,12 @@
 package dev.assent.coordinator.session;
 
 import dev.assent.api.InstanceId;
+import dev.assent.coordinator.security.Callers;
 import dev.assent.proto.v1.Hello;
 import dev.assent.proto.v1.Welcome;
 import dev.assent.proto.wire.MessageBytes;
 import dev.assent.proto.wire.MessageReader;
+import dev.assent.protocol.access.Caller;
 import dev.assent.protocol.coordinator.Input;
 import io.grpc.Status.Code;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -22,6 +24,7 @@ final class InstanceStream implements StreamObserver<MessageBytes> {
     private static final Logger LOG = LoggerFactory.getLogger(InstanceStream.class);
 
     private final SessionContext context;
+    private final Caller caller = Callers.current();
     private final OutboundFlowControl outbox;
     private final InboundFlowControl intake;
     private final AtomicBoolean isEnded = new AtomicBoolean();
@@ -125,7 +128,7 @@ final class InstanceStream implements StreamObserver<MessageBytes> {
         } catch (IllegalArgumentException malformed) {
             return StreamRefusal.invalid("hello: " + malformed.getMessage());
         }
-        Handshake result = Handshake.of(hello, context.membership().cluster());
+        Handshake result = Handshake.of(hello, context.membership().cluster(), caller);
         if (result instanceof Handshake.Refused refused) {
             return refused.refusal();
         }

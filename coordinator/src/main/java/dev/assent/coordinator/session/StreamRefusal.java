@@ -22,6 +22,10 @@ record StreamRefusal(Code code, String reason, String text) {
         return new StreamRefusal(Code.INVALID_ARGUMENT, "INVALID", text);
     }
 
+    static StreamRefusal denied(String text) {
+        return new StreamRefusal(Code.PERMISSION_DENIED, "DENIED", text);
+    }
+
     StatusRuntimeException exception() {
         ErrorInfo info =
                 ErrorInfo.newBuilder().setDomain(DOMAIN).setReason(reason).build();

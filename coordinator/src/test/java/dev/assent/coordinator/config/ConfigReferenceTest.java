@@ -22,7 +22,8 @@ class ConfigReferenceTest {
 
     @Test
     void sampleFileLoadsAndUsesTheDefaults() throws Exception {
-        NodeConfig config = NodeConfigLoader.load(FILE, Map.of("ASSENT_CLUSTER_NAME", "shop"));
+        NodeConfig config =
+                NodeConfigLoader.load(FILE, Map.of("ASSENT_CLUSTER_NAME", "shop", "ASSENT_INSECURE", "true"));
         ConfigValues defaults = ConfigValues.defaults();
         assertThat(config.transactions()).isEqualTo(TransactionSettings.of(defaults));
         assertThat(config.sessions()).isEqualTo(SessionSettings.of(defaults));
@@ -36,7 +37,9 @@ class ConfigReferenceTest {
     // Otherwise all clusters would share a name and mistake each other's branches for those of an earlier incarnation.
     @Test
     void sampleFileRequiresAClusterName() {
-        assertThat(catchThrowableOfType(InvalidConfigException.class, () -> NodeConfigLoader.load(FILE, Map.of()))
+        assertThat(catchThrowableOfType(
+                                InvalidConfigException.class,
+                                () -> NodeConfigLoader.load(FILE, Map.of("ASSENT_INSECURE", "true")))
                         .errors())
                 .singleElement()
                 .asString()
@@ -46,7 +49,7 @@ class ConfigReferenceTest {
     @Test
     void sampleFileListsEverySetting() throws Exception {
         String all = Files.readString(FILE)
-                .replaceAll("(?m)^  # (name|[a-z]+-port|certificate|key|[a-z]+-authorities): ", "  $1: ");
+                .replaceAll("(?m)^  # (name|[a-z]+-port|certificate|key|authorities|access): ", "  $1: ");
         RawConfig raw = new RawConfig();
         new YamlSource("node.yaml", raw).read(all);
         assertThat(ConfigKeys.SCALARS).allMatch(key -> raw.find(key.path()).isPresent());

@@ -35,7 +35,7 @@ class KubernetesPageTest {
         for (int pod = 0; pod < pods; pod++) {
             int number = pod;
             String id = settings.get("assent-" + pod).asString();
-            NodeConfig config = NodeConfigLoader.load(file, Map.of("ASSENT_NODE_ID", id));
+            NodeConfig config = NodeConfigLoader.load(file, Map.of("ASSENT_NODE_ID", id, "ASSENT_INSECURE", "true"));
             assertThat(config.node().httpPort())
                     .contains(of(manifests, "StatefulSet")
                             .at("/spec/template/spec/containers/0/readinessProbe/httpGet/port")

@@ -11,6 +11,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -51,6 +52,23 @@ class NodeConfigLoaderTest {
         assertThat(config.outcomes()).isEqualTo(new OutcomeSettings(64L << 20, Duration.ofHours(1)));
         assertThat(config.raft())
                 .isEqualTo(new RaftSettings(Duration.ofMillis(500), Duration.ofSeconds(1), 256L << 20));
+    }
+
+    @Test
+    void nodeWithoutTlsStartsOnlyIfInsecureOrInDevelopment() throws Exception {
+        Path file = Files.writeString(folder.resolve("plain.yaml"), MINIMAL);
+
+        assertThat(catchThrowableOfType(InvalidConfigException.class, () -> NodeConfigLoader.load(file, Map.of()))
+                        .errors())
+                .singleElement()
+                .asString()
+                .contains("tls.certificate", "insecure: true");
+        assertThat(NodeConfigLoader.load(file, Map.of("ASSENT_INSECURE", "true"))
+                        .tls())
+                .isEmpty();
+        assertThat(NodeConfigLoader.load(file, Map.of("ASSENT_DEVELOPMENT", "true"))
+                        .tls())
+                .isEmpty();
     }
 
     @Test
@@ -291,7 +309,9 @@ class NodeConfigLoaderTest {
         } catch (IOException e) {
             throw new AssertionError(e);
         }
-        return NodeConfigLoader.load(file, environment);
+        Map<String, String> insecure = new HashMap<>(environment);
+        insecure.put("ASSENT_INSECURE", "true");
+        return NodeConfigLoader.load(file, insecure);
     }
 
     /** Returns the errors without the directory prefix. */

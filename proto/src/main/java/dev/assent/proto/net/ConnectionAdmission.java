@@ -8,9 +8,11 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -103,7 +105,7 @@ public final class ConnectionAdmission {
                 return false;
             }
             admitted++;
-            pending.add(from, from.getAddress(), close);
+            pending.add(from, from.getAddress(), null, close);
             if (pending.countOf(from.getAddress()) > MAX_PENDING_PER_ADDRESS || pending.size() > maxPending) {
                 InetSocketAddress oldest = pending.largest().getFirst();
                 countDrop("too many connections without an accepted call", oldest);
@@ -124,7 +126,7 @@ public final class ConnectionAdmission {
         synchronized (this) {
             if (remote instanceof InetSocketAddress from && pending.has(from)) {
                 Object owner = ownerOf(from, tls);
-                established.add(from, owner, pending.remove(from));
+                established.add(from, owner, tls, pending.remove(from));
                 if (established.size() > maxEstablished) {
                     ArrayDeque<InetSocketAddress> most = established.largest();
                     InetSocketAddress newest = most.size() > established.countOf(owner) ? most.getLast() : from;
@@ -141,6 +143,20 @@ public final class ConnectionAdmission {
             return tls == null ? from.getAddress() : tls.getPeerCertificates()[0];
         } catch (SSLPeerUnverifiedException anonymous) {
             return from.getAddress();
+        }
+    }
+
+    /** Closes the established connections whose TLS session matches. Evaluates the condition without holding a lock. */
+    public void closeIf(Predicate<SSLSession> condition) {
+        List<Slots.Slot> open;
+        synchronized (this) {
+            open = List.copyOf(established.slots.values());
+        }
+        for (Slots.Slot slot : open) {
+            SSLSession tls = slot.tls();
+            if (tls != null && condition.test(tls)) {
+                slot.close().run();
+            }
         }
     }
 
@@ -216,7 +232,7 @@ public final class ConnectionAdmission {
 
     /** Connections by owner, oldest first. */
     private static final class Slots {
-        private record Slot(Object owner, Runnable close) {}
+        private record Slot(Object owner, @Nullable SSLSession tls, Runnable close) {}
 
         private final Map<InetSocketAddress, Slot> slots = new HashMap<>();
         private final Map<Object, ArrayDeque<InetSocketAddress>> byOwner = new LinkedHashMap<>();
@@ -237,8 +253,8 @@ public final class ConnectionAdmission {
             return byOwner.computeIfAbsent(owner, unused -> new ArrayDeque<>());
         }
 
-        void add(InetSocketAddress connection, Object owner, Runnable close) {
-            slots.put(connection, new Slot(owner, close));
+        void add(InetSocketAddress connection, Object owner, @Nullable SSLSession tls, Runnable close) {
+            slots.put(connection, new Slot(owner, tls, close));
             of(owner).add(connection);
         }
 

@@ -181,7 +181,7 @@ public final class ProcessCluster implements Cluster {
 
     private String yaml(int node) {
         boolean setsDevelopment = settings.stream().anyMatch(line -> line.startsWith("development:"));
-        StringBuilder yaml = new StringBuilder(setsDevelopment ? "" : "development: true\n");
+        StringBuilder yaml = new StringBuilder(setsDevelopment ? "insecure: true\n" : "development: true\n");
         yaml.append("cluster:\n  name: test\n  shards: ").append(shards).append('\n');
         yaml.append("  members:\n");
         for (Member member : members) {

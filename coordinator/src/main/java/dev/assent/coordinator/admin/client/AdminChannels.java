@@ -2,8 +2,6 @@ package dev.assent.coordinator.admin.client;
 
 import dev.assent.coordinator.config.Member;
 import dev.assent.coordinator.config.NodeConfig;
-import dev.assent.coordinator.config.TlsSettings;
-import dev.assent.coordinator.security.TlsIdentity;
 import dev.assent.coordinator.util.DialTarget;
 import io.grpc.ChannelCredentials;
 import io.grpc.ConnectivityState;
@@ -14,7 +12,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 
 /** A cache of gRPC channels to nodes, opened on first use and closed together. Not thread-safe. */
 public final class AdminChannels implements AutoCloseable {
@@ -39,18 +36,14 @@ public final class AdminChannels implements AutoCloseable {
      * @throws IOException if the node's certificate cannot be read
      */
     public static AdminChannels of(NodeConfig config, Duration deadline) throws IOException {
-        return of(config.tls().map(TlsSettings::identity), deadline);
+        return config.tls().isPresent()
+                ? new AdminChannels(deadline, config.tls().get().files().read().credentials())
+                : new AdminChannels(deadline);
     }
 
-    /**
-     * Returns TLS channels if an identity is given, otherwise plaintext channels.
-     *
-     * @throws IOException if the certificate cannot be read
-     */
-    public static AdminChannels of(Optional<TlsIdentity> identity, Duration deadline) throws IOException {
-        return identity.isPresent()
-                ? new AdminChannels(deadline, identity.get().credentials())
-                : new AdminChannels(deadline);
+    /** Returns whether these channels use no TLS. */
+    public boolean isPlaintext() {
+        return credentials instanceof InsecureChannelCredentials;
     }
 
     /** Returns a client for the node at {@code host:port}. Connection errors surface at the first call. */

@@ -4,6 +4,7 @@ import dev.assent.api.ClusterId;
 import dev.assent.api.InstanceId;
 import dev.assent.api.Outcome;
 import dev.assent.api.TransactionId;
+import dev.assent.proto.tls.CertificateIdentity;
 import dev.assent.protocol.branch.BranchCore;
 import dev.assent.protocol.branch.BranchRef;
 import dev.assent.protocol.branch.BranchSettings;
@@ -105,7 +106,8 @@ public final class AssentRuntime implements Assent {
 
     private static final long RESTART_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final Duration IN_DOUBT_QUERY_TIMEOUT = Duration.ofSeconds(1);
-    private static final String INSTANCE_ID_ALPHABET = "abcdefghijklmnopqrstuvwxyz0123456789";
+    private static final int NONCE_LENGTH = 26;
+    private static final String NONCE_ALPHABET = "abcdefghijklmnopqrstuvwxyz0123456789";
 
     private final RuntimeConfig config;
     private final ClusterConnector connector;
@@ -180,10 +182,11 @@ public final class AssentRuntime implements Assent {
      * @throws ConfigurationException if there is any problem
      */
     public static AssentRuntime start(RuntimeConfig config, ClusterConnector connector, List<String> problems) {
-        InstanceId instance = new InstanceId(randomToken(InstanceId.LENGTH));
+        String nonce = randomToken(NONCE_LENGTH);
+        InstanceId instance = instanceOf(config, nonce);
         ResourceRegistry resources = ResourceRegistry.open(config, problems);
         Optional<PeerNetwork> peering = PeerNetwork.open(config.peering(), config.faults(), problems);
-        SessionIdentity identity = identity(config, instance, resources, peering, problems);
+        SessionIdentity identity = identity(config, nonce, resources, peering, problems);
         resources.createTables(problems);
         if (!problems.isEmpty() || identity == null) {
             peering.ifPresent(PeerNetwork::close);
@@ -216,13 +219,14 @@ public final class AssentRuntime implements Assent {
 
     private static @Nullable SessionIdentity identity(
             RuntimeConfig config,
-            InstanceId instance,
+            String nonce,
             ResourceRegistry resources,
             Optional<PeerNetwork> peering,
             List<String> problems) {
         try {
             return new SessionIdentity(
-                    instance,
+                    instanceOf(config, nonce),
+                    nonce,
                     config.instanceName(),
                     resources.names(),
                     Optional.empty(),
@@ -257,7 +261,8 @@ public final class AssentRuntime implements Assent {
 
     /** Abandons the drivers of a failed core and schedules the restart. Runs on the core's thread, so it must not block. */
     private void onCoreFailure(InstanceId failed, String core, Throwable cause) {
-        InstanceId next = new InstanceId(randomToken(InstanceId.LENGTH));
+        String nonce = randomToken(NONCE_LENGTH);
+        InstanceId next = instanceOf(config, nonce);
         SessionDispatcher nextSessions = createSessions(next);
         SessionDispatcher failedSessions;
         Optional<ClusterConnector.Connection> failedConnection;
@@ -283,7 +288,7 @@ public final class AssentRuntime implements Assent {
                         CompletableFuture.runAsync(
                                 () -> failedConnection.ifPresent(ClusterConnector.Connection::close), Timers.BLOCKING))
                 .thenRunAsync(
-                        () -> restart(next, nextSessions),
+                        () -> restart(next, nonce, nextSessions),
                         Timers.delayed(delayNanos, TimeUnit.NANOSECONDS, Timers.BLOCKING))
                 .whenComplete((done, failure) -> {
                     if (failure != null && !closed.get()) {
@@ -295,11 +300,11 @@ public final class AssentRuntime implements Assent {
                 });
     }
 
-    private void restart(InstanceId id, SessionDispatcher listener) {
+    private void restart(InstanceId id, String nonce, SessionDispatcher listener) {
         if (!closed.get()) {
             LOG.warn("Restarting after a core failed: service={}, instance={}", config.service(), id);
             config.observer().coresRestarted();
-            connect(Objects.requireNonNull(identity(config, id, resources, peering, new ArrayList<>())), listener);
+            connect(Objects.requireNonNull(identity(config, nonce, resources, peering, new ArrayList<>())), listener);
         }
     }
 
@@ -592,11 +597,15 @@ public final class AssentRuntime implements Assent {
         }
     }
 
+    private static InstanceId instanceOf(RuntimeConfig config, String nonce) {
+        return new InstanceId(CertificateIdentity.instanceId(config.identity(), nonce));
+    }
+
     private static String randomToken(int length) {
         SecureRandom random = new SecureRandom();
         StringBuilder token = new StringBuilder(length);
         for (int i = 0; i < length; i++) {
-            token.append(INSTANCE_ID_ALPHABET.charAt(random.nextInt(INSTANCE_ID_ALPHABET.length())));
+            token.append(NONCE_ALPHABET.charAt(random.nextInt(NONCE_ALPHABET.length())));
         }
         return token.toString();
     }

@@ -1,5 +1,6 @@
 package dev.assent.sdk.internal.runtime;
 
+import dev.assent.proto.tls.TlsSource;
 import dev.assent.protocol.deadlock.WaitReport;
 import dev.assent.protocol.rpc.Notice;
 import dev.assent.protocol.rpc.Request;
@@ -8,7 +9,6 @@ import dev.assent.sdk.internal.session.ClusterSession;
 import dev.assent.sdk.internal.session.SessionIdentity;
 import dev.assent.sdk.internal.session.SessionListener;
 import dev.assent.sdk.internal.session.StreamSettings;
-import dev.assent.sdk.internal.session.TlsFiles;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,7 +36,7 @@ public interface ClusterConnector {
     }
 
     /** Returns the production connector, which opens a gRPC stream to every node and uses TLS if files are given. */
-    static ClusterConnector grpc(Optional<TlsFiles> tls) {
+    static ClusterConnector grpc(Optional<TlsSource> tls) {
         StreamSettings settings = StreamSettings.DEFAULTS.with(tls);
         return (coordinators, identity, listener) ->
                 connection(ClusterSession.open(coordinators, identity, settings, listener));

@@ -15,9 +15,14 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
 
-/** The settings from {@code AssentBuilder}, after all validation that needs no I/O. */
+/**
+ * The settings from {@code AssentBuilder}, after all validation that needs no I/O.
+ *
+ * @param identity the URI in the certificate; empty without TLS
+ */
 public record RuntimeConfig(
         String service,
+        String identity,
         List<String> coordinators,
         List<NamedDataSource> resources,
         Set<String> requiringTransaction,

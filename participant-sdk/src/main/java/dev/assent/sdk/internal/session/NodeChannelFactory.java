@@ -1,5 +1,6 @@
 package dev.assent.sdk.internal.session;
 
+import dev.assent.proto.tls.TlsSource;
 import dev.assent.sdk.internal.concurrent.DaemonThreadFactory;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
@@ -12,6 +13,8 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Future;
@@ -37,9 +40,9 @@ final class NodeChannelFactory implements AutoCloseable {
     private final AtomicReference<@Nullable Thread> thread = new AtomicReference<>();
     private final MultiThreadIoEventLoopGroup loop;
     private final Duration connectTimeout;
-    private final Optional<TlsFiles> tls;
+    private final Optional<TlsSource> tls;
 
-    NodeChannelFactory(Duration connectTimeout, Optional<TlsFiles> tls) {
+    NodeChannelFactory(Duration connectTimeout, Optional<TlsSource> tls) {
         this.connectTimeout = connectTimeout;
         this.tls = tls;
         this.loop = new MultiThreadIoEventLoopGroup(
@@ -60,8 +63,7 @@ final class NodeChannelFactory implements AutoCloseable {
      * fail attempts with an earlier error.
      */
     ManagedChannel dial(NodeAddress address) {
-        ChannelCredentials credentials = tls.map(TlsFiles::credentials).orElseGet(InsecureChannelCredentials::create);
-        return NettyChannelBuilder.forAddress(address.host(), address.port(), credentials)
+        return NettyChannelBuilder.forAddress(address.host(), address.port(), credentials())
                 .eventLoopGroup(loop)
                 .channelType(IS_NATIVE ? EpollSocketChannel.class : NioSocketChannel.class)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) connectTimeout.toMillis())
@@ -72,6 +74,14 @@ final class NodeChannelFactory implements AutoCloseable {
                 .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .disableRetry()
                 .build();
+    }
+
+    private ChannelCredentials credentials() {
+        try {
+            return tls.isPresent() ? tls.get().read().credentials() : InsecureChannelCredentials.create();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override

@@ -288,6 +288,7 @@ final class NodeLink {
                 .setOldestVersion(VERSION)
                 .setNewestVersion(VERSION)
                 .setInstance(identity.instance().incarnation())
+                .setNonce(identity.nonce())
                 .setName(identity.name())
                 .setCluster(context.cluster().cluster().map(ClusterId::toString).orElse(""))
                 .setSoftware(identity.software())

@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
  * The identity that a participant presents to the nodes.
  *
  * @param instance this incarnation of the process
+ * @param nonce the secret that proves the instance ID; a node without TLS ignores it
  * @param name stable across restarts; at most 64 characters of a-z, 0-9 and inner dashes; empty if it has none
  * @param resources the resources that it serves, at most {@value #MAX_RESOURCES}
  * @param cluster the cluster that it belongs to; if empty, the first cluster that sends a welcome
@@ -21,6 +22,7 @@ import java.util.regex.Pattern;
  */
 public record SessionIdentity(
         InstanceId instance,
+        String nonce,
         String name,
         List<ResourceName> resources,
         Optional<ClusterId> cluster,
@@ -52,13 +54,19 @@ public record SessionIdentity(
         }
     }
 
-    /** Creates the identity of a process without a 3PC peer address. */
+    /** Creates the identity of a process without TLS and without a 3PC peer address. */
     public SessionIdentity(
             InstanceId instance,
             String name,
             List<ResourceName> resources,
             Optional<ClusterId> cluster,
             String software) {
-        this(instance, name, resources, cluster, software, "", List.of());
+        this(instance, "", name, resources, cluster, software, "", List.of());
+    }
+
+    /** Omits the nonce. */
+    @Override
+    public String toString() {
+        return "SessionIdentity[" + instance + "]";
     }
 }

@@ -22,8 +22,14 @@ record StreamEnd(String reason, String text) {
     /** gRPC's description when the other side did not respond with HTTP/2. */
     private static final String CONNECTION_CLOSED = "Network closed for unknown reason";
 
-    private static final Set<String> PERMANENT_REASONS =
-            Set.of(FOREIGN, "UNSUPPORTED_VERSION", "INVALID", "UNAUTHENTICATED", "PERMISSION_DENIED", "UNIMPLEMENTED");
+    private static final Set<String> PERMANENT_REASONS = Set.of(
+            FOREIGN,
+            "UNSUPPORTED_VERSION",
+            "INVALID",
+            "DENIED",
+            "UNAUTHENTICATED",
+            "PERMISSION_DENIED",
+            "UNIMPLEMENTED");
 
     /** Returns the reason that the node sent, or else the transport's status. */
     static StreamEnd of(Throwable failure) {

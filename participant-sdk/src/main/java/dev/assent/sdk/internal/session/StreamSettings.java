@@ -1,5 +1,6 @@
 package dev.assent.sdk.internal.session;
 
+import dev.assent.proto.tls.TlsSource;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -23,7 +24,7 @@ public record StreamSettings(
         Duration welcomeTimeout,
         Duration closeTimeout,
         long outboxBytes,
-        Optional<TlsFiles> tls) {
+        Optional<TlsSource> tls) {
     /**
      * Backoff from 100 ms to 2 s, 10 s after a refusal, 5 s for the welcome, 2 s for the close, and no TLS. The outbox
      * holds 16 MiB or 1/64 of the heap, whichever is less, because there is one per node.
@@ -52,7 +53,7 @@ public record StreamSettings(
     }
 
     /** Returns a copy with the given TLS files. */
-    public StreamSettings with(Optional<TlsFiles> files) {
+    public StreamSettings with(Optional<TlsSource> files) {
         return new StreamSettings(
                 firstBackoff, lastBackoff, refusedBackoff, welcomeTimeout, closeTimeout, outboxBytes, files);
     }

@@ -374,7 +374,7 @@ class ClusterSessionTest {
 
     private static SessionIdentity identity(Optional<ClusterId> cluster) {
         List<ResourceName> ledger = List.of(new ResourceName("ledger"));
-        return new SessionIdentity(ME, "shop-1", ledger, cluster, "assent-java test", "", ledger);
+        return new SessionIdentity(ME, "", "shop-1", ledger, cluster, "assent-java test", "", ledger);
     }
 
     private static Leadership leads(int shard, long term) {

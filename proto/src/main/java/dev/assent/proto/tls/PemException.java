@@ -1,4 +1,4 @@
-package dev.assent.coordinator.security;
+package dev.assent.proto.tls;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
-package dev.assent.coordinator.security;
+package dev.assent.proto.tls;
 
-import io.grpc.util.CertificateUtils;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -9,13 +9,23 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.security.spec.InvalidKeySpecException;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Reads certificates and keys from PEM files (RFC 7468), with readable error messages. Stateless. */
 public final class Pem {
@@ -23,6 +33,14 @@ public final class Pem {
 
     /** The signature algorithm for each key type, used to check that a key pair matches. */
     private static final Map<String, String> SIGNATURES = Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA");
+
+    private static final Pattern KEY =
+            Pattern.compile("-----BEGIN (RSA |EC |)PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END");
+    private static final int SEQUENCE = 0x30;
+    private static final int OCTET_STRING = 0x04;
+    private static final byte[] VERSION_0 = HexFormat.of().parseHex("020100");
+    private static final byte[] RSA_ALGORITHM = HexFormat.of().parseHex("300d06092a864886f70d0101010500");
+    private static final byte[] EC_KEY_TYPE = HexFormat.of().parseHex("06072a8648ce3d0201");
 
     private Pem() {}
 
@@ -37,30 +55,72 @@ public final class Pem {
             throw new PemException(file, "the file contains no certificate");
         }
         try {
-            return List.of(CertificateUtils.getX509Certificates(new ByteArrayInputStream(text)));
+            return CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(text)).stream()
+                    .map(X509Certificate.class::cast)
+                    .toList();
         } catch (CertificateException e) {
             throw new PemException(file, "cannot parse a certificate: " + e.getMessage(), e);
         }
     }
 
     /**
-     * Returns the private key in the file.
+     * Returns the private key in the file, which may be in PKCS#8, PKCS#1 (RSA) or SEC1 (EC) format.
      *
      * @throws PemException if the file has no readable key
      */
     public static PrivateKey key(Path file) throws PemException {
-        byte[] text = bytes(file);
-        if (!containsBlock(text, "PRIVATE KEY")) {
-            throw new PemException(
-                    file,
-                    "the file contains no unencrypted PKCS#8 key; convert the key with `openssl pkcs8 -topk8"
-                            + " -nocrypt`");
+        Matcher block = KEY.matcher(new String(bytes(file), StandardCharsets.ISO_8859_1));
+        if (!block.find()) {
+            throw new PemException(file, "the file contains no unencrypted private key");
         }
         try {
-            return CertificateUtils.getPrivateKey(new ByteArrayInputStream(text));
-        } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
-            throw new PemException(file, "cannot parse the key: " + e.getMessage(), e);
+            byte[] der = Base64.getMimeDecoder().decode(block.group(2));
+            byte[] pkcs8 = switch (block.group(1)) {
+                case "RSA " -> pkcs8(RSA_ALGORITHM, der);
+                case "EC " -> pkcs8(element(SEQUENCE, EC_KEY_TYPE, curveOf(der)), der);
+                default -> der;
+            };
+            return parsePkcs8(pkcs8);
+        } catch (GeneralSecurityException | IllegalArgumentException | IndexOutOfBoundsException e) {
+            throw new PemException(file, "cannot parse the key as an RSA or EC key", e);
         }
+    }
+
+    private static PrivateKey parsePkcs8(byte[] der) throws GeneralSecurityException {
+        try {
+            return KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(der));
+        } catch (InvalidKeySpecException notEc) {
+            return KeyFactory.getInstance("RSA").generatePrivate(new PKCS8EncodedKeySpec(der));
+        }
+    }
+
+    /** Wraps a key in a PrivateKeyInfo (RFC 5208), the only format that the JDK reads. */
+    private static byte[] pkcs8(byte[] algorithm, byte[] key) {
+        return element(SEQUENCE, VERSION_0, algorithm, element(OCTET_STRING, key));
+    }
+
+    /** Returns the curve of an ECPrivateKey (RFC 5915), which follows the version and the key. */
+    private static byte[] curveOf(byte[] der) {
+        int version = 2 + (der[1] < 0 ? der[1] & 0x7f : 0);
+        int key = version + 2 + der[version + 1];
+        int parameters = key + 2 + der[key + 1];
+        return Arrays.copyOfRange(der, parameters + 2, parameters + 2 + der[parameters + 1]);
+    }
+
+    /** Encodes a DER element of less than 64 KiB. */
+    private static byte[] element(int tag, byte[]... parts) {
+        int length = Stream.of(parts).mapToInt(part -> part.length).sum();
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        out.write(tag);
+        if (length > 0xff) {
+            out.write(0x82);
+            out.write(length >> 8);
+        } else if (length > 0x7f) {
+            out.write(0x81);
+        }
+        out.write(length);
+        Stream.of(parts).forEach(out::writeBytes);
+        return out.toByteArray();
     }
 
     /** Returns whether the public key verifies a signature made with the private key. */

@@ -1,0 +1,5 @@
+/** Identities, roles and join tokens: the values on which authorization decisions are based. */
+@NullMarked
+package dev.assent.protocol.access;
+
+import org.jspecify.annotations.NullMarked;

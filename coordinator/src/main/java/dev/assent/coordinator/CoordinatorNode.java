@@ -139,7 +139,7 @@ public final class CoordinatorNode implements AutoCloseable {
         certificates.ifPresent(own -> own.watch(listening.connections()));
         listening.start();
         listening.watchHealth(this::isHealthy);
-        monitor.start(this::isHealthy);
+        monitor.start(this::isHealthy, listening.connections(), certificates);
         if (identity.isPresent()) {
             Optional<Problem> unverified = NodeStartupChecks.verifyLogs(opened, identity.get(), config);
             if (unverified.isEmpty()) {
@@ -202,10 +202,10 @@ public final class CoordinatorNode implements AutoCloseable {
         if (listening == null) {
             throw new IllegalStateException("The node has not been started.");
         }
-        RunningNode started = RunningNode.start(config, opened, endpoint(), hooks, memoryLimits, this::fatal);
+        RunningNode started = RunningNode.start(config, opened, endpoint(), hooks, monitor, memoryLimits, this::fatal);
         initialized = started;
         certificates.ifPresent(own -> own.watch(started.raftConnections()));
-        started.reportTo(monitor);
+
         opened.markAsOriginal();
         api.open(started.shards());
         streams.open(started.sessions());

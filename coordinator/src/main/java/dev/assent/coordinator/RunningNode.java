@@ -75,12 +75,13 @@ final class RunningNode {
             NodeStorage storage,
             RaftEndpoint endpoint,
             NodeHooks hooks,
+            NodeMonitor monitor,
             MemoryLimits memoryLimits,
             Consumer<String> onStopped)
             throws ReplicationException {
         RaftNode raft = new RaftNode(
                 storage, endpoint, ShardSettingsFactory.replication(config), clientAddresses(config), hooks.faults());
-        List<ShardLoop> loops = loops(raft, ShardSettingsFactory.core(config));
+        List<ShardLoop> loops = loops(raft, ShardSettingsFactory.core(config), monitor.transactions());
         NodeIdentity identity = raft.identity();
         ParticipantSessions sessions = new ParticipantSessions(
                 new WelcomeInfo(
@@ -105,6 +106,7 @@ final class RunningNode {
         boolean isStarted = false;
         try {
             raft.start(loops::get);
+            monitor.watch(raft, loops, sessions);
             isStarted = true;
             return node;
         } finally {
@@ -118,7 +120,7 @@ final class RunningNode {
         return config.cluster().members().stream().collect(Collectors.toMap(Member::id, Member::clientAddress));
     }
 
-    private static List<ShardLoop> loops(RaftNode raft, ShardSettings settings) {
+    private static List<ShardLoop> loops(RaftNode raft, ShardSettings settings, TransactionHistory.Listener listener) {
         SecureRandom random = new SecureRandom();
         Clocks clocks = Clocks.system();
         NodeIdentity identity = raft.identity();
@@ -130,7 +132,7 @@ final class RunningNode {
             TransactionHistory history = new TransactionHistory(
                     Math.max(MIN_HISTORY_PER_SHARD, HISTORY_PER_NODE / identity.shards()),
                     clocks.wallMillis(),
-                    TransactionHistory.Listener.NONE);
+                    listener);
             ShardCore core = new ShardCore(own, settings, raft.state(shard), history);
             loops.add(new ShardLoop(own, core, LoopSettings.DEFAULT, clocks));
         }
@@ -141,10 +143,6 @@ final class RunningNode {
     LocalShards shards() {
         return new LocalShards(
                 raft.identity().cluster(), loops, shard -> raft.leader(shard).map(NodeId::value));
-    }
-
-    void reportTo(NodeMonitor monitor) {
-        monitor.watch(raft, loops);
     }
 
     ConnectionAdmission raftConnections() {

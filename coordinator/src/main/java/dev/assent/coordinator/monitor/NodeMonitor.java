@@ -5,11 +5,17 @@ import dev.assent.coordinator.observe.ShardObserver;
 import dev.assent.coordinator.replication.RaftNode;
 import dev.assent.coordinator.replication.ReplicaHealth;
 import dev.assent.coordinator.replication.ReplicaStatus;
+import dev.assent.coordinator.security.NodeCertificates;
+import dev.assent.coordinator.session.ParticipantSessions;
 import dev.assent.coordinator.shard.ShardHandle;
 import dev.assent.coordinator.util.BuildInfo;
+import dev.assent.proto.net.ConnectionAdmission;
+import dev.assent.protocol.coordinator.CoordinatorCore;
+import dev.assent.protocol.coordinator.TransactionHistory;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
@@ -23,11 +29,14 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
@@ -78,13 +87,22 @@ public final class NodeMonitor implements AutoCloseable {
         return meters;
     }
 
+    /** Returns the listener that counts and times the shards' transactions. */
+    public TransactionHistory.Listener transactions() {
+        return meters;
+    }
+
     /**
      * Starts listening, if the node has an HTTP port.
      *
      * @param isReady the answer of the readiness probe; must not block
+     * @param clients the connections of the client port
+     * @param certificates empty without TLS
      * @throws IOException if the port is in use
      */
-    public synchronized void start(BooleanSupplier isReady) throws IOException {
+    public synchronized void start(
+            BooleanSupplier isReady, ConnectionAdmission clients, Optional<NodeCertificates> certificates)
+            throws IOException {
         if (isClosed || !(registry instanceof PrometheusMeterRegistry prometheus)) {
             return;
         }
@@ -99,10 +117,8 @@ public final class NodeMonitor implements AutoCloseable {
                         new FileDescriptorMetrics())
                 .forEach(binder -> binder.bindTo(registry));
         gauge("ready", Tags.empty(), () -> isReady.getAsBoolean() ? 1 : 0);
-        gauge(
-                "info",
-                Tags.of("version", BuildInfo.VERSION, "node", config.node().id().value()),
-                () -> 1);
+        watchPort("client", clients);
+        watchCertificates(certificates);
         File directory = config.node().dataDirectory().toFile();
         AtomicLong freeBytes = new AtomicLong(directory.getUsableSpace());
         gauge("disk.free.bytes", Tags.empty(), freeBytes::get);
@@ -113,15 +129,65 @@ public final class NodeMonitor implements AutoCloseable {
     }
 
     /** Starts to report on the shards, whose logs must be open. */
-    public synchronized void watch(RaftNode raft, List<? extends ShardHandle> shards) {
+    public synchronized void watch(RaftNode raft, List<? extends ShardHandle> shards, ParticipantSessions sessions) {
         if (isClosed) {
             return;
         }
+        watchPort("raft", raft.connections());
+        counter("deadlocks", Tags.empty(), sessions::deadlockCount);
         for (ShardHandle shard : shards) {
+            watchActivity(shard);
             if (registry instanceof PrometheusMeterRegistry) {
                 watchReplica(raft, shard);
             }
         }
+    }
+
+    private void watchPort(String port, ConnectionAdmission connections) {
+        Tags tags = Tags.of("port", port);
+        gauge("connections", tags, connections::openCount);
+        counter("handshakes", tags.and("result", "admitted"), connections::admittedCount);
+        counter("handshakes", tags.and("result", "dropped"), connections::droppedCount);
+    }
+
+    private void watchCertificates(Optional<NodeCertificates> certificates) {
+        counter(
+                "refusals",
+                Tags.of("reason", "denied"),
+                () -> certificates.map(NodeCertificates::denials).orElse(0L));
+        gauge(
+                "certificate.left.ratio",
+                Tags.empty(),
+                () -> certificates.map(files -> leftRatio(files.certificate())).orElse(Double.NaN));
+        MultiGauge info = MultiGauge.builder(PREFIX + "info")
+                .tags("node", config.node().id().value(), "version", BuildInfo.VERSION)
+                .register(registry);
+        Runnable update = () -> info.register(List.of(MultiGauge.Row.of(
+                Tags.of(
+                        "access_hash",
+                        certificates.map(NodeCertificates::accessHash).orElse("none")),
+                1)));
+        update.run();
+        repeat(sampler, update);
+    }
+
+    private static double leftRatio(X509Certificate certificate) {
+        long endMillis = certificate.getNotAfter().toInstant().toEpochMilli();
+        long lifeMillis = endMillis - certificate.getNotBefore().toInstant().toEpochMilli();
+        return Math.max(0, (double) (endMillis - System.currentTimeMillis()) / Math.max(1, lifeMillis));
+    }
+
+    private void watchActivity(ShardHandle shard) {
+        ActivityWatcher watcher = new ActivityWatcher(shard.shard(), registry);
+        // Queries must not pile up while the shard's thread hangs.
+        AtomicBoolean isQuerying = new AtomicBoolean();
+        repeat(sampler, () -> {
+            if (isQuerying.compareAndSet(false, true)) {
+                var unused = shard.query(CoordinatorCore::activity)
+                        .thenAcceptAsync(activity -> watcher.update(activity, shard.readyTerm() > 0), sampler)
+                        .whenComplete((done, stopped) -> isQuerying.set(false));
+            }
+        });
     }
 
     private void watchReplica(RaftNode raft, ShardHandle handle) {

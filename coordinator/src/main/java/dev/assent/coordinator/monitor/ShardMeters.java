@@ -1,7 +1,10 @@
 package dev.assent.coordinator.monitor;
 
+import dev.assent.api.AbortReason;
 import dev.assent.coordinator.observe.ShardObserver;
 import dev.assent.protocol.coordinator.Effect;
+import dev.assent.protocol.coordinator.Timeline;
+import dev.assent.protocol.coordinator.TransactionHistory;
 import dev.assent.protocol.rpc.Answer;
 import dev.assent.protocol.rpc.Command;
 import io.micrometer.core.instrument.Counter;
@@ -9,6 +12,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -22,7 +26,7 @@ import java.util.stream.Stream;
  * Counts and times the work of the shards, on their threads. All meters are created in advance, so that counters start
  * at 0 and a transaction needs no registry lookup. Thread-safe.
  */
-final class ShardMeters implements ShardObserver {
+final class ShardMeters implements ShardObserver, TransactionHistory.Listener {
     private static final Duration[] BUCKETS = LongStream.of(
                     100, 500, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 1_000_000, 5_000_000)
             .mapToObj(micros -> Duration.ofNanos(micros * 1_000))
@@ -34,10 +38,32 @@ final class ShardMeters implements ShardObserver {
 
     private final class OfShard {
         final Timer turn;
+        final Timer vote;
+        final Timer log;
+        final Timer apply;
+        final List<Counter> twoPhase;
+        final List<Counter> threePhase;
 
         OfShard(int shard) {
-            turn = timer("turn", tags(shard));
+            Tags tags = tags(shard);
+            turn = timer("turn", tags);
+            vote = timer("phase", tags.and("phase", "vote"));
+            log = timer("phase", tags.and("phase", "log"));
+            apply = timer("phase", tags.and("phase", "apply"));
+            twoPhase = outcomes(tags.and("protocol", "2pc"));
+            threePhase = outcomes(tags.and("protocol", "3pc"));
         }
+    }
+
+    /** Returns the counter of commits, followed by the counter of each abort reason. */
+    private List<Counter> outcomes(Tags tags) {
+        String name = NodeMonitor.PREFIX + "transactions";
+        List<Counter> counters = new ArrayList<>();
+        counters.add(registry.counter(name, tags.and("outcome", "committed", "cause", "none")));
+        for (AbortReason reason : AbortReason.values()) {
+            counters.add(registry.counter(name, tags.and("outcome", "aborted", "cause", label(reason))));
+        }
+        return counters;
     }
 
     ShardMeters(MeterRegistry registry, int shardCount) {
@@ -61,6 +87,32 @@ final class ShardMeters implements ShardObserver {
                 .tags(tags)
                 .serviceLevelObjectives(BUCKETS)
                 .register(registry);
+    }
+
+    @Override
+    public void decided(Timeline timeline) {
+        OfShard shard = shards.get(timeline.xid().shard());
+        int outcome = timeline.cause().map(cause -> cause.kind().ordinal() + 1).orElse(0);
+        (timeline.isThreePhase() ? shard.threePhase : shard.twoPhase)
+                .get(outcome)
+                .increment();
+        if (outcome == 0) {
+            record(shard.vote, timeline.commitRequestedNanos(), timeline.votedNanos());
+            record(shard.log, timeline.votedNanos(), timeline.decidedNanos());
+        }
+    }
+
+    @Override
+    public void ended(Timeline timeline) {
+        if (timeline.cause().isEmpty()) {
+            record(shards.get(timeline.xid().shard()).apply, timeline.decidedNanos(), timeline.acknowledgedNanos());
+        }
+    }
+
+    private static void record(Timer phase, long startNanos, long endNanos) {
+        if (startNanos != Timeline.NEVER && endNanos != Timeline.NEVER) {
+            phase.record(endNanos - startNanos, TimeUnit.NANOSECONDS);
+        }
     }
 
     @Override

@@ -36,6 +36,7 @@ final class BranchSteps {
     private final FaultHook faults;
     private final RecoveryThrottle throttle;
     private final Map<BranchId, Integer> phaseTwoFailures = new ConcurrentHashMap<>();
+    private final OutageLog outages = new OutageLog("commits, rollbacks and recovery");
 
     BranchSteps(
             Map<ResourceName, Resource> resources,
@@ -113,6 +114,7 @@ final class BranchSteps {
                 resource,
                 () -> recovering(resource, "list prepared branches", () -> {
                     List<BranchRef> prepared = resourceNamed(resource).listPrepared();
+                    outages.succeeded(resource);
                     faults.at(FaultPoint.RECOVERY_LISTED);
                     return Optional.of(new BranchInput.PreparedListed(resource, prepared));
                 }));
@@ -201,8 +203,11 @@ final class BranchSteps {
         }
     }
 
-    /** Returns the log level of a failure in phase two, which is retried every second. Failures 1, 2, 4 … are warnings. */
-    private Level countFailure(BranchRef branch) {
+    /** Returns the log level of a failure in phase two, which is retried every second. Failures 1, 2, 4 … are warnings, unless the database is unavailable. */
+    private Level countFailure(BranchRef branch, Throwable failure) {
+        if (outages.failed(branch.branch().resource(), failure)) {
+            return Level.DEBUG;
+        }
         return Integer.bitCount(phaseTwoFailures.merge(branch.branch(), 1, Integer::sum)) == 1
                 ? Level.WARN
                 : Level.DEBUG;
@@ -212,6 +217,7 @@ final class BranchSteps {
         try {
             PhaseTwoOutcome outcome = step.call();
             phaseTwoFailures.remove(branch.branch());
+            outages.succeeded(branch.branch().resource());
             return switch (outcome) {
                 case COMMITTED -> new BranchInput.Committed(branch);
                 case NOTHING_FOUND -> new BranchInput.NothingFound(branch);
@@ -219,14 +225,14 @@ final class BranchSteps {
                 case FOUND_COMMITTED -> new BranchInput.FoundCommitted(branch);
             };
         } catch (RuntimeException | Error e) {
-            LOG.atLevel(countFailure(branch))
+            LOG.atLevel(countFailure(branch, e))
                     .log(
                             "Unexpected failure while completing a branch, retrying: branch={}, cause={}",
                             branch,
                             e.toString());
             return new BranchInput.Busy(branch, e.toString());
         } catch (Exception e) {
-            LOG.atLevel(countFailure(branch))
+            LOG.atLevel(countFailure(branch, e))
                     .log("Could not complete a branch, retrying: branch={}, cause={}", branch, e.getMessage());
             return new BranchInput.Busy(branch, describe(e));
         }
@@ -254,16 +260,17 @@ final class BranchSteps {
         return throttle.scanIfDue(resource, description, () -> recovering(resource, description, scan));
     }
 
-    private static Optional<BranchInput> recovering(
+    private Optional<BranchInput> recovering(
             ResourceName resource, String description, Callable<Optional<BranchInput>> step) {
         try {
             return step.call();
         } catch (Exception | Error e) {
-            LOG.warn(
-                    "A recovery step failed, retrying later: resource={}, step={}, cause={}",
-                    resource,
-                    description,
-                    e.toString());
+            LOG.atLevel(outages.failed(resource, e) ? Level.DEBUG : Level.WARN)
+                    .log(
+                            "A recovery step failed, retrying later: resource={}, step={}, cause={}",
+                            resource,
+                            description,
+                            e.toString());
             return Optional.empty();
         }
     }

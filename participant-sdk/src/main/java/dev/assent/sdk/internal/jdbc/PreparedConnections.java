@@ -1,5 +1,6 @@
 package dev.assent.sdk.internal.jdbc;
 
+import dev.assent.sdk.internal.branch.OutageLog;
 import dev.assent.sdk.internal.jdbc.connection.JdbcBranch;
 import dev.assent.sdk.internal.jdbc.pool.ApplicationPool;
 import dev.assent.sdk.spi.dialect.Dialect;
@@ -10,6 +11,7 @@ import java.sql.SQLException;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Manages branch connections after the application's work is done. Holds a connection while its branch is prepared,
@@ -56,11 +58,13 @@ final class PreparedConnections {
                 abandon(branch);
                 return false;
             } catch (SQLException e) {
-                LOG.warn(
-                        "Could not complete a branch on its branch connection, using an internal connection:"
-                                + " branch={}, cause={}",
-                        branch.ref(),
-                        e.getMessage());
+                // If the database is down, the internal connection fails too, and that failure is logged once.
+                LOG.atLevel(OutageLog.isConnectionFailure(e) ? Level.DEBUG : Level.WARN)
+                        .log(
+                                "Could not complete a branch on its branch connection, using an internal connection:"
+                                        + " branch={}, cause={}",
+                                branch.ref(),
+                                e.getMessage());
                 abandon(branch);
                 return false;
             } catch (RuntimeException | Error e) {

@@ -9,11 +9,13 @@ import dev.assent.protocol.branch.TccEffect;
 import dev.assent.protocol.branch.TccInput;
 import dev.assent.protocol.fault.FaultPoint;
 import dev.assent.protocol.rpc.BranchReport;
+import dev.assent.sdk.internal.branch.OutageLog;
 import dev.assent.sdk.internal.context.TccInvocation;
 import dev.assent.sdk.internal.context.TransactionContext;
 import dev.assent.sdk.internal.context.TransactionMdc;
 import dev.assent.sdk.internal.jdbc.sql.DatabaseErrors;
 import io.grpc.Context;
+import java.sql.SQLException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -40,6 +42,7 @@ final class TccCommandRunner {
     /** The maximum number of hung Confirms and Cancels. A lane has several times as many threads. */
     static final int MAX_HANGING = 8;
 
+    private final OutageLog outages = new OutageLog("TCC commands");
     private final TccDriver driver;
     private final TccOperationRegistry operations;
     private final Set<BranchRef> hanging = ConcurrentHashMap.newKeySet();
@@ -120,6 +123,7 @@ final class TccCommandRunner {
                 driver.faultPoint(
                         isConfirm ? FaultPoint.COMMIT_BEFORE_DATABASE : FaultPoint.ABORT_BEFORE_DATABASE, ref);
                 BranchReport report = driver.fences(ref.branch().resource()).execute(ref, obey.command(), this);
+                outages.succeeded(ref.branch().resource());
                 if (isConfirm && report == BranchReport.DONE) {
                     driver.faultPoint(FaultPoint.COMMIT_DURABLE, ref);
                 } else if (obey.command() == FenceCommand.CANCEL && report == BranchReport.DONE) {
@@ -133,7 +137,11 @@ final class TccCommandRunner {
                 boolean isTransient =
                         DatabaseErrors.of(e).filter(DatabaseError::isTransient).isPresent();
                 // A transient failure is retried every second, so warn at attempts 1, 2, 4 and so on.
-                LOG.atLevel(!isTransient || Integer.bitCount(obey.attempt()) == 1 ? Level.WARN : Level.DEBUG)
+                boolean isDue = !isTransient || Integer.bitCount(obey.attempt()) == 1;
+                // A failure to reach another system from inside the command is not an outage of this database.
+                boolean isOutage =
+                        e instanceof SQLException && outages.failed(ref.branch().resource(), e);
+                LOG.atLevel(isDue && !isOutage ? Level.WARN : Level.DEBUG)
                         .log(
                                 "A TCC command failed and will be retried: branch={} command={} attempt={} error={}",
                                 ref,

@@ -2,6 +2,7 @@ package dev.assent.sdk.internal.threephase;
 
 import dev.assent.api.ResourceName;
 import dev.assent.protocol.branch.BranchRef;
+import dev.assent.sdk.internal.branch.OutageLog;
 import dev.assent.sdk.internal.concurrent.KeyedExecutor;
 import dev.assent.sdk.internal.concurrent.KeyedExecutor.Lane;
 import java.sql.SQLException;
@@ -12,6 +13,7 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Runs work on the acceptor tables of this process's databases, on worker threads and in order for each row.
@@ -26,6 +28,7 @@ final class AcceptorTableExecutor {
     private final Map<ResourceName, AcceptorTable> byResource;
     private final Map<ResourceName, Semaphore> shares = new HashMap<>();
     private final KeyedExecutor workers;
+    private final OutageLog outages = new OutageLog("three-phase commits");
 
     /**
      * The executor key of an acceptor row. It differs from the branch's key, because the branch's steps are ordered
@@ -85,10 +88,12 @@ final class AcceptorTableExecutor {
             share.acquireUninterruptibly();
             try {
                 step.run();
+                outages.succeeded(resource);
             } catch (PeerNotAuthorizedException e) {
                 onFailure.accept(e);
             } catch (SQLException | RuntimeException e) {
-                LOG.warn("An acceptor step failed and will be retried: key={} error={}", key, e.toString());
+                LOG.atLevel(outages.failed(resource, e) ? Level.DEBUG : Level.WARN)
+                        .log("An acceptor step failed and will be retried: key={} error={}", key, e.toString());
                 onFailure.accept(e);
             } finally {
                 share.release();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.doAnswer;
+import static org.mockito.Mockito.doThrow;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.timeout;
 import static org.mockito.Mockito.verify;
@@ -27,6 +28,7 @@ import dev.assent.protocol.branch.BranchRef;
 import dev.assent.protocol.branch.BranchSettings;
 import dev.assent.protocol.rpc.Command;
 import dev.assent.protocol.rpc.Notice;
+import dev.assent.sdk.LogCapture;
 import dev.assent.sdk.internal.concurrent.CoordinatorLink;
 import dev.assent.sdk.internal.concurrent.Core;
 import dev.assent.sdk.internal.concurrent.CoreDriver;
@@ -37,8 +39,10 @@ import dev.assent.sdk.spi.TransactionObserver;
 import dev.assent.sdk.spi.resource.PhaseTwoOutcome;
 import dev.assent.sdk.spi.resource.Resource;
 import dev.assent.sdk.spi.resource.ResourceBranch;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -102,6 +106,43 @@ class BranchDriverTest {
             assertThat(committed.get(10, TimeUnit.SECONDS)).isEqualTo(OTHER);
         } finally {
             statementEnds.complete("ended");
+        }
+    }
+
+    @Test
+    void databaseOutageIsLoggedAtItsStartAndItsEndOnly() throws Exception {
+        Resource database = mock(Resource.class);
+        when(database.name()).thenReturn(RESOURCE);
+        SQLException down = new SQLException("Connection refused", "08001");
+        when(database.commitPrepared(any())).thenThrow(down);
+        when(database.listPrepared()).thenThrow(down).thenThrow(down).thenReturn(List.of());
+        BranchSteps steps = new BranchSteps(
+                Map.of(RESOURCE, database),
+                TccBranchHandler.NONE,
+                Duration.ofSeconds(5),
+                FaultHook.NONE,
+                new RecoveryThrottle(System::nanoTime));
+        try (LogCapture outages = new LogCapture(OutageLog.class.getName());
+                LogCapture attempts = new LogCapture(BranchSteps.class.getName())) {
+            for (int attempt = 0; attempt < 200; attempt++) {
+                steps.commitPrepared(new BranchRef(XID, new BranchId(RESOURCE, INSTANCE, attempt % 20)));
+            }
+            steps.listPrepared(RESOURCE);
+            steps.listPrepared(RESOURCE);
+            assertThat(outages.messages()).hasSize(1);
+
+            steps.listPrepared(RESOURCE);
+            steps.listPrepared(RESOURCE);
+            assertThat(outages.messages()).hasSize(2);
+            assertThat(attempts.messages()).isEmpty();
+
+            doThrow(new SQLException("permission denied", "42501"))
+                    .when(database)
+                    .commitPrepared(any());
+            steps.commitPrepared(OTHER);
+            assertThat(attempts.messages())
+                    .as("a failure that is not an outage")
+                    .hasSize(1);
         }
     }
 

@@ -80,7 +80,8 @@ public final class ChaosCommand extends Command {
             paramLabel = "DIR",
             description =
                     "Keep the run's files in this directory, which must be empty or new. By default, only a failed run"
-                            + " is kept, in the temporary directory.")
+                            + " is kept, in the temporary directory. To scrape the nodes, give Prometheus the file"
+                            + " prometheus-targets.json in DIR.")
     private @Nullable Path keep;
 
     /** Runs the command and exits the process. */

@@ -1,5 +1,6 @@
 package dev.assent.verify.chaos;
 
+import dev.assent.cli.Json;
 import dev.assent.databases.DatabaseServer;
 import dev.assent.samples.demo.ShopDatabases;
 import dev.assent.samples.demo.ShopProcesses;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -64,6 +66,13 @@ final class ChaosDeployment implements AutoCloseable {
         this.clocks = directory.resolve("clocks");
         this.options = List.of(JumpingClock.option(clocks));
         cluster = ProcessCluster.startIn(network, directory.resolve("cluster"), SETTINGS, options);
+        Files.writeString(
+                directory.resolve("prometheus-targets.json"),
+                Json.text(List.of(Map.of(
+                        "targets",
+                        IntStream.range(0, cluster.size())
+                                .mapToObj(cluster::httpAddress)
+                                .toList()))));
         ledgers = new ShopProcesses(LedgerProcess.class, directory, databases, cluster.addresses(), List.of(PEERS));
         for (String ledger : ShopProcesses.SERVICES) {
             proxyPorts.put(ledger, network.proxy(ledger, ledgers.port(ledger)));

@@ -105,6 +105,7 @@
     <dbcp.version>2.14.0</dbcp.version>
     <c3p0.version>0.14.1</c3p0.version>
     <opentelemetry-jdbc.version>2.34.0-alpha</opentelemetry-jdbc.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
     <datasource-proxy.version>1.11.1</datasource-proxy.version>
     <p6spy.version>3.9.1</p6spy.version>
     <servlet.version>6.0.0</servlet.version>
@@ -421,6 +422,21 @@
         <groupId>com.mchange</groupId>
         <artifactId>c3p0</artifactId>
         <version>${c3p0.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.opentelemetry</groupId>
+        <artifactId>opentelemetry-api</artifactId>
+        <version>${opentelemetry.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.opentelemetry</groupId>
+        <artifactId>opentelemetry-sdk</artifactId>
+        <version>${opentelemetry.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.opentelemetry</groupId>
+        <artifactId>opentelemetry-sdk-testing</artifactId>
+        <version>${opentelemetry.version}</version>
       </dependency>
       <dependency>
         <groupId>io.opentelemetry.instrumentation</groupId>

@@ -49,6 +49,11 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-api</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <!-- Needed only for Micrometer metrics. -->
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>

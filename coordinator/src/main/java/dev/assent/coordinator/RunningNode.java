@@ -28,6 +28,7 @@ import dev.assent.protocol.coordinator.NodeId;
 import dev.assent.protocol.coordinator.ShardCore;
 import dev.assent.protocol.coordinator.ShardIdentity;
 import dev.assent.protocol.coordinator.ShardSettings;
+import dev.assent.protocol.coordinator.Timeline;
 import dev.assent.protocol.coordinator.TransactionHistory;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -81,7 +82,19 @@ final class RunningNode {
             throws ReplicationException {
         RaftNode raft = new RaftNode(
                 storage, endpoint, ShardSettingsFactory.replication(config), clientAddresses(config), hooks.faults());
-        List<ShardLoop> loops = loops(raft, ShardSettingsFactory.core(config), monitor.transactions());
+        TransactionHistory.Listener metrics = monitor.transactions();
+
+// The sessions need the loops, which run only after both exist.
+        CompletableFuture<ParticipantSessions> created = new CompletableFuture<>();
+        TransactionHistory.Listener listener = new TransactionHistory.Listener() {
+            @Override
+            public void decided(Timeline timeline) {
+                metrics.decided(timeline); created.join().reportTimings(timeline); }
+
+@Override public void ended(Timeline timeline) { metrics.ended(timeline); }
+        };
+        List<ShardLoop> loops = loops(raft, ShardSettingsFactory.core(config), listener);
+
         NodeIdentity identity = raft.identity();
         ParticipantSessions sessions = new ParticipantSessions(
                 new WelcomeInfo(
@@ -92,6 +105,7 @@ final class RunningNode {
                 loops,
                 StreamLimits.DEFAULTS,
                 memoryLimits.budget());
+        created.complete(sessions);
         for (ShardLoop loop : loops) {
             loop.start(new ShardPorts(
                     raft.log(loop.shard()),

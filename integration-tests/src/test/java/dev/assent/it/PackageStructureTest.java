@@ -55,6 +55,7 @@ class PackageStructureTest {
             "dev.assent.sdk.metrics",
             "dev.assent.sdk.servlet",
             "dev.assent.sdk.spi",
+            "dev.assent.sdk.tracing",
             "dev.assent.sdk.tcc");
     private static final Set<String> UNSTABLE_SPI_PACKAGES =
             Set.of("dev.assent.sdk.spi.dialect", "dev.assent.sdk.spi.resource");

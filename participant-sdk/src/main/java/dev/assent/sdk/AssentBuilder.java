@@ -12,8 +12,8 @@ import dev.assent.sdk.internal.propagation.MissingInterceptorDetector;
 import dev.assent.sdk.internal.runtime.AssentRuntime;
 import dev.assent.sdk.internal.runtime.ClusterConnector;
 import dev.assent.sdk.internal.runtime.GuardedObserver;
-import dev.assent.sdk.internal.runtime.RuntimeConfig;
 import dev.assent.sdk.internal.runtime.RuntimeConfig.NamedDataSource;
+import dev.assent.sdk.internal.runtime.RuntimeConfig;
 import dev.assent.sdk.internal.session.ClusterSession;
 import dev.assent.sdk.internal.session.GrpcVersionCheck;
 import dev.assent.sdk.internal.tcc.ContextValues;
@@ -21,6 +21,7 @@ import dev.assent.sdk.internal.tcc.codec.CodecRegistry;
 import dev.assent.sdk.internal.threephase.PeerNetwork;
 import dev.assent.sdk.internal.transaction.TransactionEngine;
 import dev.assent.sdk.spi.TransactionObserver;
+import dev.assent.sdk.spi.TransactionTracer;
 import dev.assent.sdk.tcc.ArgumentCodec;
 import dev.assent.sdk.tcc.TccContext;
 import java.io.IOException;
@@ -70,6 +71,7 @@ public final class AssentBuilder {
     private String peerAddress = "";
     private TerminationTimeouts terminationTimes = TerminationTimeouts.DEFAULTS;
     private TransactionObserver observer = TransactionObserver.NONE;
+    private TransactionTracer tracer = TransactionTracer.NONE;
     private Duration beginTimeout = Duration.ofSeconds(5);
     private Duration outcomeTimeout = Duration.ofSeconds(30);
     private Duration admissionTimeout = JdbcSettings.DEFAULT_ADMISSION_TIMEOUT;
@@ -287,6 +289,12 @@ public final class AssentBuilder {
         return this;
     }
 
+    /** Sets the tracer of transactions, calls and branches, such as an {@code AssentTracing}. Default: none. */
+    public AssentBuilder tracer(TransactionTracer transactionTracer) {
+        this.tracer = transactionTracer;
+        return this;
+    }
+
     /** Installs a fault hook for Assent's own tests. Requires development mode. */
     AssentBuilder faults(FaultHook hook) {
         this.faults = Optional.of(hook);
@@ -370,6 +378,7 @@ public final class AssentBuilder {
                 development,
                 activeFaults(addresses, guardedObserver, problems),
                 guardedObserver,
+                tracer,
                 new TransactionEngine.Timeouts(beginTimeout, outcomeTimeout),
                 admissionTimeout,
                 closeTimeout,

@@ -37,6 +37,7 @@ class ApiSignatureTest {
             "dev.assent.sdk.metrics",
             "dev.assent.sdk.servlet",
             "dev.assent.sdk.spi",
+            "dev.assent.sdk.tracing",
             "dev.assent.sdk.tcc");
     private static final Set<String> OBJECT_METHODS = Set.of("equals", "hashCode", "toString");
     private static final Set<String> ENUM_METHODS = Set.of("values", "valueOf");

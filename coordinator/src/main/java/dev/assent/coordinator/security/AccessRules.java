@@ -83,11 +83,11 @@ public final class AccessRules {
             case ENLIST -> FrameRule.TOKEN_HOLDER;
             case VOTE, JOINED -> FrameRule.BRANCH_HOLDER;
             case ASK, REPORT, ROW_SHOWN, ACCEPTOR_ANSWER -> FrameRule.RESOURCE_SERVER;
-            case OUTCOME -> FrameRule.ANY_SERVICE;
+            case OUTCOME, TIMINGS_WANTED -> FrameRule.ANY_SERVICE;
             case LEADING, DRAINING, LEASE, MEMBERS, BEGUN, RESULT, REFUSED -> FrameRule.NODE_ONLY;
             case ENLIST_ACKNOWLEDGED, ENLIST_REFUSED, BRANCH_ANSWER, ROW_ANSWER -> FrameRule.NODE_ONLY;
             case PREPARE, COMMIT_BRANCH, ABORT_BRANCH, FORGET, JOIN, PROPOSE, TERMINATE -> FrameRule.NODE_ONLY;
-            case WAITS_WANTED, DEADLOCK, KIND_UNSPECIFIED, UNRECOGNIZED -> FrameRule.NODE_ONLY;
+            case WAITS_WANTED, DEADLOCK, TIMINGS, KIND_UNSPECIFIED, UNRECOGNIZED -> FrameRule.NODE_ONLY;
         };
     }
 

@@ -1,5 +1,6 @@
 package dev.assent.coordinator.session;
 
+import dev.assent.api.TransactionId;
 import dev.assent.protocol.deadlock.WaitReport;
 import dev.assent.protocol.rpc.Notice;
 import dev.assent.protocol.rpc.Request;
@@ -8,6 +9,9 @@ import dev.assent.protocol.rpc.Request;
 sealed interface DecodedFrame {
     /** A report for the deadlock detector. */
     record WaitsFrame(WaitReport report) implements DecodedFrame {}
+
+    /** A request for the duration of a commit's phases. */
+    record TimingsWanted(TransactionId xid) implements DecodedFrame {}
 
     /** A one-way participant message for a shard. */
     record NoticeFrame(int shard, Notice notice) implements DecodedFrame {}

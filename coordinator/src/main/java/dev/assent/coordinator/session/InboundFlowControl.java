@@ -1,5 +1,6 @@
 package dev.assent.coordinator.session;
 
+import dev.assent.protocol.access.Caller;
 import dev.assent.api.InstanceId;
 import dev.assent.coordinator.shard.ShardInbox;
 import dev.assent.proto.wire.MessageBytes;
@@ -85,7 +86,7 @@ final class InboundFlowControl {
      * @return the reason to close the stream if nothing was forwarded, otherwise null
      */
     @Nullable
-    StreamRefusal take(InstanceId from, MessageReader message) {
+    StreamRefusal take(Caller caller, InstanceId from, MessageReader message) {
         hasTaken = true;
         lastReceivedNanos = context.nanoClock().getAsLong();
         long bytes = message.size() + (long) OBJECT_BYTES * message.frameCount();
@@ -101,8 +102,10 @@ final class InboundFlowControl {
                 return StreamRefusal.invalid("frame " + i + ", " + malformed.problem());
             } else if (arrival instanceof DecodedFrame.Unknown unknown) {
                 skip(unknown);
+            } else if (arrival instanceof DecodedFrame.TimingsWanted wanted) {
+                context.table().timings().request(from, wanted.xid());
             } else if (arrival instanceof DecodedFrame.WaitsFrame waits) {
-                context.table().report(from, waits.report(), lastReceivedNanos);
+                context.table().report(caller.identity().name(), from, waits.report(), lastReceivedNanos);
             } else if (arrival instanceof DecodedFrame.NoticeFrame notices) {
                 route(notices, notices.shard(), new Input.NoticeReceived(from, notices.notice()), byShard);
             } else if (arrival instanceof DecodedFrame.RequestFrame asked) {

@@ -91,6 +91,7 @@ final class InstanceFrameReader {
                                 AbortCauseCodec.fromProto(frame.toProto().getCause())));
             case OUTCOME -> requestFrame(frame, new Request.OutcomeQuery(xid(frame)));
             case WAITS -> new DecodedFrame.WaitsFrame(DeadlockCodec.read(frame, cluster));
+            case TIMINGS_WANTED -> new DecodedFrame.TimingsWanted(xid(frame));
             default -> throw new IllegalArgumentException("participants must not send this kind of frame");
         };
     }

@@ -174,7 +174,7 @@ final class InstanceStream implements StreamObserver<MessageBytes> {
         if (from == null || (message.hasHandshake() && intake.hasTaken())) {
             return StreamRefusal.invalid("hello is allowed only in the first message");
         }
-        StreamRefusal refusal = intake.take(from, message);
+        StreamRefusal refusal = intake.take(caller, from, message);
         if (refusal != null) {
             return refusal;
         }

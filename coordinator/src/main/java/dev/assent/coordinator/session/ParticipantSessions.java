@@ -5,6 +5,7 @@ import dev.assent.coordinator.shard.ShardInbox;
 import dev.assent.proto.wire.ConnectMethod;
 import dev.assent.proto.wire.MessageBytes;
 import dev.assent.protocol.coordinator.NodeId;
+import dev.assent.protocol.coordinator.Timeline;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status.Code;
@@ -96,6 +97,11 @@ public final class ParticipantSessions implements BindableService, AutoCloseable
     /** Returns the number of deadlock victims that this node has chosen since it started. */
     public long deadlockCount() {
         return context.table().deadlocks().victimCount();
+    }
+
+    /** Reports the phases of a decided transaction to its initiator, if that traces the commit. */
+    public void reportTimings(Timeline timeline) {
+        context.table().timings().decided(timeline);
     }
 
     /** Returns the number of connected instances. */

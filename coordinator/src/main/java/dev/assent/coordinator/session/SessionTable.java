@@ -36,6 +36,7 @@ final class SessionTable {
 
     private final PeerDirectory peers = new PeerDirectory();
     private final DeadlockDetector deadlocks = new DeadlockDetector(streams::get);
+    private final TimingReports timings = new TimingReports(streams::get);
     private final Map<InstanceId, Input.SessionOpened> sessions = new ConcurrentHashMap<>();
     private final SortedMap<Integer, Long> leads = new TreeMap<>();
     private SortedMap<NodeId, String> members = new TreeMap<>();
@@ -95,12 +96,16 @@ final class SessionTable {
     }
 
     /** Passes a wait report to the deadlock detector, unless it is about a resource that the instance does not serve. */
-    void report(InstanceId from, WaitReport report, long nowNanos) {
+    void report(String identity, InstanceId from, WaitReport report, long nowNanos) {
         Input.SessionOpened session = sessions.get(from);
         if (session != null
                 && report.resource().map(session.resources()::contains).orElse(true)) {
-            deadlocks.report("", from, report, nowNanos);
+            deadlocks.report(identity, from, report, nowNanos);
         }
+    }
+
+    TimingReports timings() {
+        return timings;
     }
 
     DeadlockDetector deadlocks() {

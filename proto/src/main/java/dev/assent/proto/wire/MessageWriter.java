@@ -8,6 +8,7 @@ import dev.assent.proto.v1.DatabaseError;
 import dev.assent.proto.v1.Electorate;
 import dev.assent.proto.v1.Frame;
 import dev.assent.proto.v1.Result;
+import dev.assent.proto.v1.Timings;
 import dev.assent.proto.v1.Waits;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -198,6 +199,11 @@ public final class MessageWriter {
 
     public MessageWriter waits(Waits waits) {
         out.message(Tags.WAITS, waits);
+        return this;
+    }
+
+    public MessageWriter timings(Timings timings) {
+        out.message(Tags.TIMINGS, timings);
         return this;
     }
 

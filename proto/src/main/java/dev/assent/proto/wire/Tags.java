@@ -41,6 +41,7 @@ final class Tags {
     static final int ANSWER = Frame.ANSWER_FIELD_NUMBER << NUMBER_SHIFT | LENGTH;
 
     static final int WAITS = Frame.WAITS_FIELD_NUMBER << NUMBER_SHIFT | LENGTH;
+    static final int TIMINGS = Frame.TIMINGS_FIELD_NUMBER << NUMBER_SHIFT | LENGTH;
 
     static final int SUMS_BRANCHES = CallSums.BRANCHES_FIELD_NUMBER << NUMBER_SHIFT | LENGTH;
     static final int SUMS_COMPLETE = CallSums.COMPLETE_FIELD_NUMBER << NUMBER_SHIFT | VARINT;

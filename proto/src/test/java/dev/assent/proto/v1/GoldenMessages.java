@@ -222,6 +222,11 @@ final class GoldenMessages {
         put(all, branch(Frame.Kind.PROPOSE));
         put(all, branch(Frame.Kind.TERMINATE));
         deadlockFrames(all);
+        put(all, xid(Frame.Kind.TIMINGS_WANTED));
+        put(
+                all,
+                xid(Frame.Kind.TIMINGS)
+                        .setTimings(Timings.newBuilder().setVoteMicros(1_200).setLogMicros(800)));
     }
 
     private static void deadlockFrames(Map<String, Message> all) {

@@ -135,14 +135,24 @@ final class BranchWorkers {
         if (branch == null) {
             throw new IllegalStateException("Branch " + id + " is not open in this participant.");
         }
-        step(id, lane, branch.logContext(), () -> step.run(branch));
+        step(
+                id,
+                lane,
+                branch.logContext(),
+                () -> lane == Lane.PREPARING
+                        ? branch.spans().preparing(() -> step.run(branch))
+                        : branch.spans().finishing(() -> step.run(branch)));
     }
 
     /** Schedules phase two. The branch may have been opened before a restart, or by another instance. */
     private void completing(BranchRef ref, Function<BranchRef, BranchInput> step) {
         LocalBranch branch = branches.find(ref.branch());
         BranchLogContext context = branch == null ? BranchLogContext.of(ref) : branch.logContext();
-        step(ref.branch(), Lane.FINISHING, context, () -> step.apply(ref));
+        step(
+                ref.branch(),
+                Lane.FINISHING,
+                context,
+                () -> branch == null ? step.apply(ref) : branch.spans().finishing(() -> step.apply(ref)));
     }
 
     private void release(BranchRef ref) {

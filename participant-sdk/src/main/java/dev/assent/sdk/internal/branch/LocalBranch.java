@@ -24,6 +24,7 @@ public final class LocalBranch {
 
     private final BranchRef ref;
     private final BranchLogContext logContext;
+    private final BranchSpans spans;
     private final ResourceBranch resourceBranch;
     private final BranchDriver driver;
     private final CompletableFuture<Optional<Command.Refusal>> enlistment = new CompletableFuture<>();
@@ -41,6 +42,7 @@ public final class LocalBranch {
     LocalBranch(BranchRef ref, ResourceBranch resourceBranch, BranchDriver driver) {
         this.ref = ref;
         this.logContext = BranchLogContext.of(ref);
+        this.spans = new BranchSpans(ref);
         this.resourceBranch = resourceBranch;
         this.driver = driver;
     }
@@ -57,6 +59,11 @@ public final class LocalBranch {
     /** Returns the logging context for threads that work in this branch. */
     public BranchLogContext logContext() {
         return logContext;
+    }
+
+    /** Returns the recorder of this branch's spans. */
+    public BranchSpans spans() {
+        return spans;
     }
 
     ResourceBranch resourceBranch() {

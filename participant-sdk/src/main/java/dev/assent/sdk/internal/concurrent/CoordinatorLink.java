@@ -1,5 +1,6 @@
 package dev.assent.sdk.internal.concurrent;
 
+import dev.assent.api.TransactionId;
 import dev.assent.protocol.deadlock.WaitReport;
 import dev.assent.protocol.rpc.Notice;
 import dev.assent.protocol.rpc.Request;
@@ -21,4 +22,7 @@ public interface CoordinatorLink {
 
     /** Sends a report to the deadlock detector. Default: drops it. */
     default void report(WaitReport report) {}
+
+    /** Requests the duration of the phases of the transaction's next commit. Default: drops the request. */
+    default void requestTimings(TransactionId xid) {}
 }

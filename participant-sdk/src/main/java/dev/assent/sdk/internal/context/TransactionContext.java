@@ -16,6 +16,7 @@ import dev.assent.sdk.internal.concurrent.CoordinatorLink;
 import dev.assent.sdk.internal.concurrent.Timers;
 import dev.assent.sdk.internal.context.OutboundCallTracker.TrackedCall;
 import dev.assent.sdk.internal.context.UsedBranches.ResourceKey;
+import dev.assent.sdk.spi.TransactionTracer.Span;
 import io.grpc.Context;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -74,6 +75,7 @@ public final class TransactionContext {
 
     private volatile boolean wasSuspended;
     private volatile @Nullable Throwable callFailure;
+    private volatile Span span = Span.NONE;
 
     private TransactionContext(
             Supplier<TransactionId> xid, String callPath, boolean isThreePhase, Duration remaining, boolean isAttempt) {
@@ -163,6 +165,16 @@ public final class TransactionContext {
     /** Returns the transaction ID, which is fixed from the first call on. */
     public TransactionId xid() {
         return xid.get();
+    }
+
+    /** Returns the parent of this context's spans: the transaction at the initiator, otherwise the inbound call. */
+    public Span span() {
+        return span;
+    }
+
+    /** Sets the parent of this context's spans, before any work runs. */
+    public void setSpan(Span parent) {
+        span = parent;
     }
 
     /** Returns the path of the inbound call, which is empty at the initiator. */
@@ -388,6 +400,7 @@ public final class TransactionContext {
                 branch.onCallLeft();
                 requireOpenForSql(Optional.empty());
             }
+            branch.spans().openedIn(span);
             used.add(place, branch);
             calls.used(branch.id());
         }

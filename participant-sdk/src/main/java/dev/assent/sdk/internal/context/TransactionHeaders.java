@@ -29,8 +29,12 @@ public record TransactionHeaders(
     static final String ATTEMPT = "assent-attempt";
     static final String THREE_PHASE = "assent-by-branches";
 
+    /** Optional request header: the span of the call, in the format of W3C {@code traceparent}. */
+    public static final String TRACE = "assent-trace";
+
     /** The names of all request headers. */
-    public static final List<String> REQUEST_HEADERS = List.of(XID, CALL, REMAINING_MILLIS, ATTEMPT, THREE_PHASE);
+    public static final List<String> REQUEST_HEADERS =
+            List.of(XID, CALL, REMAINING_MILLIS, ATTEMPT, THREE_PHASE, TRACE);
 
     /** Response header: the call report, which lists the branches that the call used. */
     public static final String REPORT = "assent-report";

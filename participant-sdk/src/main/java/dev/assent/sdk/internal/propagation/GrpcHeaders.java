@@ -39,9 +39,9 @@ final class GrpcHeaders {
     }
 
     /** Writes the request headers, replacing any that were copied from another call. */
-    static void writeRequest(TransactionHeaders transaction, Metadata headers) {
+    static void writeRequest(Map<String, String> transaction, Metadata headers) {
         TransactionHeaders.REQUEST_HEADERS.forEach(name -> headers.discardAll(key(name)));
-        write(transaction.encode(), headers);
+        write(transaction, headers);
     }
 
     static void write(Map<String, String> values, Metadata metadata) {

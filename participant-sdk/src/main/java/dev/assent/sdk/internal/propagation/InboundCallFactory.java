@@ -3,6 +3,8 @@ package dev.assent.sdk.internal.propagation;
 import dev.assent.sdk.http.HeaderValues;
 import dev.assent.sdk.internal.context.TransactionContext;
 import dev.assent.sdk.internal.context.TransactionHeaders;
+import dev.assent.sdk.spi.TransactionTracer;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -15,6 +17,7 @@ public final class InboundCallFactory {
     private static final int REMEMBERED_CALLS = 65_536;
 
     private final Executor executor;
+    private final TransactionTracer tracer;
     private final Consumer<TransactionContext> onAccepted;
     private final CallDeduplicator deduplicator = new CallDeduplicator(REMEMBERED_CALLS);
 
@@ -23,7 +26,8 @@ public final class InboundCallFactory {
      *     thread that must not run slow code
      * @param onAccepted receives the context of each call before the call runs
      */
-    public InboundCallFactory(Executor executor, Consumer<TransactionContext> onAccepted) {
+    public InboundCallFactory(Executor executor, Consumer<TransactionContext> onAccepted, TransactionTracer tracer) {
+        this.tracer = tracer;
         this.onAccepted = onAccepted;
         this.executor = executor;
     }
@@ -64,6 +68,10 @@ public final class InboundCallFactory {
         }
         CallDeduplicator.Run run = deduplicator.run(headers.xid(), headers.call());
         TransactionContext txContext = TransactionContext.ofCall(headers);
+        if (tracer != TransactionTracer.NONE) {
+            List<String> trace = request.get(TransactionHeaders.TRACE);
+            txContext.setSpan(tracer.resume(trace == null || trace.isEmpty() ? "" : trace.get(0)));
+        }
         onAccepted.accept(txContext);
         return Optional.of(new InboundCall(name, txContext, executor, run));
     }

@@ -1,14 +1,17 @@
 package dev.assent.sdk.internal.propagation;
 
-import dev.assent.api.RollbackReason;
+import dev.assent.api.AbortReason;
 import dev.assent.api.RollbackReason.Kind;
+import dev.assent.api.RollbackReason;
 import dev.assent.protocol.initiator.CallReport;
 import dev.assent.sdk.http.HeaderValues;
 import dev.assent.sdk.internal.context.Attempt;
 import dev.assent.sdk.internal.context.OutboundCallTracker.TrackedCall;
 import dev.assent.sdk.internal.context.TransactionContext;
 import dev.assent.sdk.internal.context.TransactionHeaders;
+import dev.assent.sdk.spi.TransactionTracer.Span;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -19,6 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class OutboundCall {
     private final TransactionContext txContext;
     private final TrackedCall call;
+    private final Span span;
     private final AtomicBoolean isEnded = new AtomicBoolean();
 
     /**
@@ -29,17 +33,17 @@ final class OutboundCall {
     OutboundCall(TransactionContext txContext, String name, Optional<Attempt> within) {
         this.txContext = txContext;
         this.call = txContext.openCall(name, within);
+        this.span = txContext.span().child("assent.call").set("assent.call", name);
     }
 
     /** Returns the headers to send with the call. */
-    TransactionHeaders headers() {
-        return headers(false);
-    }
+Map<String, String> headers() { return headers(false); }
 
-    /** @param needsUndo whether the callee must undo its work on a failure, even if the call is in no attempt */
-    TransactionHeaders headers(boolean needsUndo) {
-        return new TransactionHeaders(
-                txContext.xid(), call.id(), txContext.remaining(), needsUndo || call.within().isPresent(), txContext.isThreePhase());
+/** @param needsUndo whether the callee must undo its work on a failure, even if the call is in no attempt */
+Map<String, String> headers(boolean needsUndo) {
+Map<String, String> headers = new TransactionHeaders(txContext.xid(), call.id(), txContext.remaining(), needsUndo || call.within().isPresent(), txContext.isThreePhase()).encode();
+if (span != Span.NONE) { headers.put(TransactionHeaders.TRACE, span.traceContext()); }
+return headers;
     }
 
     /**
@@ -59,6 +63,7 @@ final class OutboundCall {
         if (!isEnded.compareAndSet(false, true)) {
             return true;
         }
+        span.end("");
         try {
             Optional<CallReport> report = report(response);
             txContext.calls().succeeded(call, report);
@@ -79,6 +84,7 @@ final class OutboundCall {
         if (!isEnded.compareAndSet(false, true)) {
             return;
         }
+        span.end(AbortReason.CALL_FAILED.name());
         if (call.within().isPresent() && isUndone(response)) {
             undone(why, response);
         } else {
@@ -93,7 +99,7 @@ final class OutboundCall {
      */
     boolean acceptIfUndone(HeaderValues response) {
         Optional<CallReport> report = isUndone(response) ? reportIfReadable(response) : Optional.empty();
-        if (report.isPresent() && isEnded.compareAndSet(false, true)) {
+        if (report.isPresent() && isEnded.compareAndSet(false, true)) { span.end("");
             txContext.calls().accepted(call, report.get());
         }
         return report.isPresent();
@@ -130,6 +136,7 @@ final class OutboundCall {
     /** Records a call that failed without a response, so that its result is unknown. */
     void failed(String why) {
         if (isEnded.compareAndSet(false, true)) {
+            span.end(AbortReason.CALL_FAILED.name());
             txContext.calls().failed(call, why);
         }
     }

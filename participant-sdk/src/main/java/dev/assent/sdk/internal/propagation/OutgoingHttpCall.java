@@ -1,6 +1,5 @@
 package dev.assent.sdk.internal.propagation;
 
-import java.util.Set;
 import dev.assent.sdk.http.HeaderValues;
 import dev.assent.sdk.http.OutgoingCall;
 import dev.assent.sdk.internal.context.TransactionHeaders;
@@ -8,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** An outbound HTTP request in a transaction. */
@@ -55,7 +55,7 @@ final class OutgoingHttpCall implements OutgoingCall {
 
     @Override
     public Map<String, String> headers() {
-        return call.headers(!acceptedStatuses.isEmpty()).encode();
+return call.headers(!acceptedStatuses.isEmpty());
     }
 
     @Override

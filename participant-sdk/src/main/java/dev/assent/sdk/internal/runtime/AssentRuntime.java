@@ -162,7 +162,9 @@ public final class AssentRuntime implements Assent {
         this.tcc = new TccDriver(resources.fences(), operations, workers, config.faults());
         this.callbacks = new CallbackExecutor("assent-" + config.service());
         InboundCallFactory incoming = new InboundCallFactory(
-                work -> workers.runUnordered(INCOMING_CALLS_KEY, Lane.UNDOING, work), this::deliverOutcomeTo);
+                work -> workers.runUnordered(INCOMING_CALLS_KEY, Lane.UNDOING, work),
+                this::deliverOutcomeTo,
+                config.tracer());
         this.server = new PropagatingServerInterceptor(incoming);
         this.http = new HttpPropagation(incoming);
         this.sessions = createSessions(instance);
@@ -171,7 +173,12 @@ public final class AssentRuntime implements Assent {
         this.completer = new TransactionCompleter(
                 initiators, config.timeouts().outcome(), config.faults(), callbacks, config.observer(), clock);
         this.engine = new TransactionEngine(
-                initiators, config.timeouts(), config.faults(), completer, new SpringConnectionCheck(dataSources));
+                initiators,
+                config.timeouts(),
+                config.faults(),
+                completer,
+                new SpringConnectionCheck(dataSources),
+                config.tracer());
         this.asyncEngine = new AsyncTransactionEngine(engine);
     }
 
@@ -558,6 +565,14 @@ public final class AssentRuntime implements Assent {
             ClusterConnector.Connection open = connection;
             if (open != null && sender.equals(instance)) {
                 open.request(shard, number, request);
+            }
+        }
+
+        @Override
+        public void requestTimings(TransactionId xid) {
+            ClusterConnector.Connection open = connection;
+            if (open != null && sender.equals(instance)) {
+                open.requestTimings(xid);
             }
         }
 

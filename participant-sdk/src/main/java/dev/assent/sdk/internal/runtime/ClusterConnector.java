@@ -1,5 +1,6 @@
 package dev.assent.sdk.internal.runtime;
 
+import dev.assent.api.TransactionId;
 import dev.assent.proto.tls.TlsSource;
 import dev.assent.protocol.deadlock.WaitReport;
 import dev.assent.protocol.rpc.Notice;
@@ -52,6 +53,11 @@ public interface ClusterConnector {
             @Override
             public void request(int shard, long number, Request request) {
                 sessions.request(shard, number, request);
+            }
+
+            @Override
+            public void requestTimings(TransactionId xid) {
+                sessions.requestTimings(xid);
             }
 
             @Override

@@ -6,6 +6,7 @@ import dev.assent.sdk.internal.tcc.ContextValues;
 import dev.assent.sdk.internal.threephase.PeerNetwork;
 import dev.assent.sdk.internal.transaction.TransactionEngine;
 import dev.assent.sdk.spi.TransactionObserver;
+import dev.assent.sdk.spi.TransactionTracer;
 import dev.assent.sdk.tcc.ArgumentCodec;
 import java.time.Duration;
 import java.util.List;
@@ -34,6 +35,7 @@ public record RuntimeConfig(
         boolean development,
         Optional<ParticipantFaults> activeFaults,
         TransactionObserver observer,
+        TransactionTracer tracer,
         TransactionEngine.Timeouts timeouts,
         Duration admissionTimeout,
         Duration closeTimeout,

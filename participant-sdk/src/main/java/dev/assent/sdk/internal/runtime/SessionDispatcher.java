@@ -1,6 +1,7 @@
 package dev.assent.sdk.internal.runtime;
 
 import dev.assent.api.ClusterId;
+import dev.assent.api.TransactionId;
 import dev.assent.protocol.deadlock.DeadlockMessage;
 import dev.assent.protocol.fault.FaultPoint;
 import dev.assent.protocol.rpc.Answer;
@@ -249,6 +250,11 @@ public final class SessionDispatcher implements SessionListener {
                 current.branches().ifPresent(branches -> branches.onDeadlockMessage(message));
             }
         });
+    }
+
+    @Override
+    public void timingsReceived(TransactionId xid, long voteMicros, long logMicros) {
+        driversIfOpen().ifPresent(current -> current.initiator().onTimings(xid, voteMicros, logMicros));
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.assent.sdk.internal.session;
 
+import dev.assent.api.TransactionId;
+import dev.assent.proto.v1.Frame;
 import dev.assent.protocol.deadlock.WaitReport;
 import dev.assent.protocol.rpc.Notice;
 import dev.assent.protocol.rpc.Request;
@@ -96,11 +98,23 @@ public final class ClusterSession implements AutoCloseable {
         }
     }
 
+    /** Requests the timings of a commit from its leader, or does nothing if no leader is known. Never blocks. */
+    public void requestTimings(TransactionId xid) {
+        NodeStream leader = cluster.leader(xid.shard());
+        if (leader != null && !isClosed.get()) {
+            leader.enqueue(to -> to.begin(Frame.Kind.TIMINGS_WANTED)
+                    .shard(xid.shard())
+                    .term(xid.term())
+                    .seq(xid.seq())
+                    .end());
+        }
+    }
+
     /** Sends a report to the leader of shard 0, which detects deadlocks, or drops it if no leader is known. Never blocks. */
     public void report(WaitReport report) {
         NodeStream leader = cluster.leader(0);
         if (leader != null && !isClosed.get()) {
-            leader.enqueue(report);
+            leader.enqueue(to -> WaitsCodec.write(to, report));
         }
     }
 

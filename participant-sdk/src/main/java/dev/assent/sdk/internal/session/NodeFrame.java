@@ -1,5 +1,7 @@
 package dev.assent.sdk.internal.session;
 
+import dev.assent.api.TransactionId;
+import dev.assent.proto.v1.Timings;
 import dev.assent.protocol.deadlock.DeadlockMessage;
 import dev.assent.protocol.rpc.Answer;
 import dev.assent.protocol.rpc.Command;
@@ -15,6 +17,9 @@ sealed interface NodeFrame {
 
     /** A message from the deadlock detector. */
     record DeadlockFrame(DeadlockMessage message) implements NodeFrame {}
+
+    /** The duration of a commit's phases at the leader. */
+    record TimingsFrame(TransactionId xid, Timings timings) implements NodeFrame {}
 
     /** The response to a request. */
     record AnswerFrame(long number, Answer answer) implements NodeFrame {}

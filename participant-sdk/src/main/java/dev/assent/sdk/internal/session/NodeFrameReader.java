@@ -85,6 +85,8 @@ final class NodeFrameReader {
             case RESULT -> answerFrame(frame, result(frame.result()));
             case REFUSED -> answerFrame(frame, refused(frame.toProto()));
             case MEMBERS -> members(frame.toProto());
+            case TIMINGS ->
+                new NodeFrame.TimingsFrame(xid(frame), frame.toProto().getTimings());
             case WAITS_WANTED -> reportWanted(frame.toProto().getWaits());
             case DEADLOCK ->
                 new NodeFrame.DeadlockFrame(new DeadlockMessage.Victim(

@@ -219,6 +219,12 @@ final class NodeLink {
                 context.listener().answerReceived(answered.number(), answered.answer());
             } else if (frame instanceof NodeFrame.DeadlockFrame received) {
                 context.listener().deadlockMessageReceived(received.message());
+            } else if (frame instanceof NodeFrame.TimingsFrame it) {
+                context.listener()
+                        .timingsReceived(
+                                it.xid(),
+                                it.timings().getVoteMicros(),
+                                it.timings().getLogMicros());
             } else if (frame instanceof NodeFrame.Members members) {
                 context.owner().membersReceived(members.version(), members.addresses());
             } else if (frame instanceof NodeFrame.Unknown unknown) {

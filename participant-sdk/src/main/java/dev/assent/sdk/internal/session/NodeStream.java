@@ -6,7 +6,7 @@ import dev.assent.proto.v1.Welcome;
 import dev.assent.proto.wire.ConnectMethod;
 import dev.assent.proto.wire.MessageBytes;
 import dev.assent.proto.wire.MessageReader;
-import dev.assent.protocol.deadlock.WaitReport;
+import dev.assent.proto.wire.MessageWriter;
 import dev.assent.protocol.rpc.Notice;
 import dev.assent.protocol.rpc.Request;
 import dev.assent.sdk.internal.concurrent.Burst;
@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,9 +76,9 @@ final class NodeStream implements ClientResponseObserver<MessageBytes, MessageBy
         added(outbox.add(shard, notice));
     }
 
-    /** Adds a wait report to the next batch. Callable from any thread. */
-    void enqueue(WaitReport report) {
-        added(outbox.add(report));
+    /** Adds a diagnostic frame to the next batch. Callable from any thread. */
+    void enqueue(Consumer<MessageWriter> frame) {
+        added(outbox.add(frame));
     }
 
     /**

@@ -2,9 +2,9 @@ package dev.assent.sdk.internal.session;
 
 import dev.assent.proto.wire.MessageBytes;
 import dev.assent.proto.wire.MessageWriter;
-import dev.assent.protocol.deadlock.WaitReport;
 import dev.assent.protocol.rpc.Notice;
 import dev.assent.protocol.rpc.Request;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,9 +32,9 @@ final class Outbox {
         return mustFlush();
     }
 
-    /** Queues a wait report. Returns true if the caller must schedule a flush because none is pending. */
-    synchronized boolean add(WaitReport report) {
-        WaitsCodec.write(waiting, report);
+    /** Queues a diagnostic frame. Returns true if the caller must schedule a flush because none is pending. */
+    synchronized boolean add(Consumer<MessageWriter> frame) {
+        frame.accept(waiting);
         return mustFlush();
     }
 

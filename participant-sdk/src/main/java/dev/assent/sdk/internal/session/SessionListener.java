@@ -1,6 +1,7 @@
 package dev.assent.sdk.internal.session;
 
 import dev.assent.api.ClusterId;
+import dev.assent.api.TransactionId;
 import dev.assent.protocol.deadlock.DeadlockMessage;
 import dev.assent.protocol.rpc.Answer;
 import dev.assent.protocol.rpc.Command;
@@ -11,6 +12,7 @@ import io.grpc.Channel;
  * not block.
  */
 public interface SessionListener {
+
     /**
      * Called once, before any other method, when the first node sends its welcome.
      *
@@ -37,6 +39,9 @@ public interface SessionListener {
 
     /** Called with a message from the deadlock detector. */
     default void deadlockMessageReceived(DeadlockMessage message) {}
+
+    /** Called with the duration of a commit's phases at the leader, before the commit's answer. */
+    default void timingsReceived(TransactionId xid, long voteMicros, long logMicros) {}
 
     /**
      * Called after all frames of a message were delivered. The listener runs the callback, on any thread, once it has

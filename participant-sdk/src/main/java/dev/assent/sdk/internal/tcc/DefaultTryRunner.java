@@ -7,12 +7,15 @@ import dev.assent.protocol.AbortCause;
 import dev.assent.protocol.branch.BranchRef;
 import dev.assent.protocol.branch.TccEffect.TryEnded;
 import dev.assent.sdk.internal.branch.BranchDriver;
+import dev.assent.sdk.internal.branch.BranchSpans;
 import dev.assent.sdk.internal.branch.LocalBranch;
 import dev.assent.sdk.internal.concurrent.StackReserve;
 import dev.assent.sdk.internal.context.BranchConnectionProvider;
 import dev.assent.sdk.internal.context.TccInvocation;
 import dev.assent.sdk.internal.context.TrackedTry;
 import dev.assent.sdk.internal.context.TransactionContext;
+import dev.assent.sdk.spi.TransactionTracer;
+import dev.assent.sdk.spi.TransactionTracer.Span;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -49,13 +52,20 @@ public final class DefaultTryRunner implements TryRunner {
                 0,
                 running::lockHolder,
                 vote -> LocalBranch.deadlockIn(vote).ifPresent(txContext.calls()::markRollbackOnly));
-        try {
-            return handleResult(running, tracked, execute(running, core, tcc));
+        Span span = BranchSpans.start(txContext.span(), "assent.try", ref)
+                .set("assent.operation", call.operation().name());
+        tcc.spans().remember(ref, txContext.span());
+        String errorType = AbortReason.CALL_FAILED.name();
+        try (TransactionTracer.Scope traced = span.activate()) {
+            Optional<byte[]> earlier = handleResult(running, tracked, execute(running, core, tcc));
+            errorType = "";
+            return earlier;
         } catch (RuntimeException | Error e) {
             tracked.failed(AbortReason.CALL_FAILED, e.toString());
             throw e;
         } finally {
             endWatch.run();
+            span.end(errorType);
             if (running.isCommittedExternally()) {
                 txContext.onCommittedExternally(ref.branch());
                 core.onCommittedExternally(ref);

@@ -81,7 +81,7 @@ final class TccCommandRunner {
         }
 
         void start() {
-            TccInput end = runCommand();
+            TccInput end = driver.spans().finishing(obey, this::runCommand);
             if (claimAnswer(false)) {
                 answer.accept(end);
             } else {

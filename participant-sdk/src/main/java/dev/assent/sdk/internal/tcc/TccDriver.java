@@ -37,6 +37,7 @@ public final class TccDriver implements TccBranchHandler {
     private final Map<ResourceName, OrphanedTccBranchFilter> undeclared = new ConcurrentHashMap<>();
 
     private final TccCommandRunner commands;
+    private final TccSpans spans = new TccSpans();
     private final PendingCancelRetry pendingCancels;
 
     /** @param fences the fences of the resources whose databases support TCC */
@@ -76,6 +77,10 @@ public final class TccDriver implements TccBranchHandler {
     }
 
     /** Passes a fault injection point. */
+    TccSpans spans() {
+        return spans;
+    }
+
     void faultPoint(FaultPoint point, BranchRef ref) {
         faults.at(point, FaultContext.of(ref.xid(), ref.branch()));
     }

@@ -1,6 +1,7 @@
 package dev.assent.sdk.internal.threephase;
 
 import dev.assent.api.ResourceName;
+import dev.assent.api.TransactionId;
 import dev.assent.protocol.Vote;
 import dev.assent.protocol.branch.BranchRef;
 import dev.assent.protocol.deadlock.WaitReport;
@@ -98,6 +99,11 @@ public final class ThreePhaseBranches implements CoordinatorLink {
     @Override
     public void report(WaitReport report) {
         link.report(report);
+    }
+
+    @Override
+    public void requestTimings(TransactionId xid) {
+        link.requestTimings(xid);
     }
 
     @Override

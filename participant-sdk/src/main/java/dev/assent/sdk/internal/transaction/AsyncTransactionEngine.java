@@ -16,6 +16,7 @@ import dev.assent.sdk.internal.context.TaskTracker.Task;
 import dev.assent.sdk.internal.context.TccInvocation;
 import dev.assent.sdk.internal.context.TransactionContext;
 import dev.assent.sdk.internal.transaction.DefaultGlobalTransaction.Role;
+import dev.assent.sdk.spi.TransactionTracer;
 import io.grpc.Context;
 import java.util.List;
 import java.util.Objects;
@@ -112,7 +113,8 @@ public final class AsyncTransactionEngine {
     private static <T extends @Nullable Object> CompletableFuture<T> startWork(
             DefaultGlobalTransaction transaction, AsyncTransactionalWork<T> work) {
         CompletableFuture<T> running = new CompletableFuture<>();
-        try (ThreadBinding binding = transaction.bind()) {
+        try (ThreadBinding binding = transaction.bind();
+                TransactionTracer.Scope traced = transaction.activateSpan()) {
             CompletionStage<T> stage =
                     Objects.requireNonNull(work.run(transaction), "Asynchronous work must return a stage, not null.");
             CompletionStage<T> unused = stage.whenComplete((value, failure) -> completeWith(value, failure, running));

@@ -15,6 +15,8 @@ import dev.assent.sdk.internal.context.CallSite;
 import dev.assent.sdk.internal.context.ContextHandoff;
 import dev.assent.sdk.internal.context.TaskTracker.Task;
 import dev.assent.sdk.internal.context.TransactionContext;
+import dev.assent.sdk.spi.TransactionTracer;
+import dev.assent.sdk.spi.TransactionTracer.Span;
 import io.grpc.Context;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,7 +65,8 @@ public final class DefaultGlobalTransaction implements GlobalTransaction {
                 TransactionCompleter completer,
                 TransactionOptions options,
                 boolean isManaged,
-                BeginThrottle.Permit permit)
+                BeginThrottle.Permit permit,
+                Span span)
                 implements Role {}
 
         /** The handle joined an existing transaction, which continues after the handle ends. */
@@ -378,6 +381,11 @@ public final class DefaultGlobalTransaction implements GlobalTransaction {
         }
         return (scope == null ? TransactionContext.grpcContextWithoutTransaction() : scope.toGrpcContext())
                 .withValue(CURRENT_HANDLE, this);
+    }
+
+    /** Makes the transaction's span the parent of the application's spans, if this handle began the transaction. */
+    TransactionTracer.Scope activateSpan() {
+        return (role instanceof Role.Initiator begun ? begun.span() : Span.NONE).activate();
     }
 
     /** Binds the transaction to the current thread and suspends the previous one until the binding is closed. */

@@ -17,6 +17,7 @@ import dev.assent.sdk.internal.concurrent.CoordinatorLink;
 import dev.assent.sdk.internal.concurrent.Core;
 import dev.assent.sdk.internal.concurrent.CoreDriver;
 import dev.assent.sdk.internal.fault.FaultHook;
+import dev.assent.sdk.spi.TransactionTracer.Span;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +45,7 @@ public final class InitiatorDriver {
     private final CoordinatorLink link;
     private final FaultHook faults;
     private final NestedWaits nestedWaits;
+    private final Map<TransactionId, Span> tracedCommits = new ConcurrentHashMap<>();
     private final CoreDriver<InitiatorInput, InitiatorEffect> driver;
     private final CoreDriver<InitiatorInput, InitiatorEffect> watcher;
     private final Map<TransactionId, CompletableFuture<Answer>> watched = new ConcurrentHashMap<>();
@@ -280,6 +282,24 @@ public final class InitiatorDriver {
     /** Runs non-blocking work after all earlier input has been processed. */
     public void afterPendingInput(Runnable work) {
         driver.runAfterPendingInputs(work);
+    }
+
+    /** Requests the leader's timings for the span of a commit, until the returned action runs. Call it before the commit. */
+    Runnable traceCommit(TransactionId xid, Span span) {
+        if (!span.isRecording()) {
+            return () -> {};
+        }
+        tracedCommits.put(xid, span);
+        link.requestTimings(xid);
+        return () -> tracedCommits.remove(xid);
+    }
+
+    /** Handles the duration of a commit's phases at the leader. */
+    public void onTimings(TransactionId xid, long voteMicros, long logMicros) {
+        tracedCommits
+                .getOrDefault(xid, Span.NONE)
+                .set("assent.coordinator.vote_us", voteMicros)
+                .set("assent.coordinator.log_us", logMicros);
     }
 
     /** Handles a leased range of transaction IDs. */

@@ -14,6 +14,7 @@ import dev.assent.sdk.CommitProtocol;
 import dev.assent.sdk.OutcomeUnknownException;
 import dev.assent.sdk.ReturnAfter;
 import dev.assent.sdk.TransactionAbortedException;
+import dev.assent.sdk.internal.branch.BranchSpans;
 import dev.assent.sdk.internal.concurrent.MonotonicClock;
 import dev.assent.sdk.internal.concurrent.Timers;
 import dev.assent.sdk.internal.context.CallSite;
@@ -24,6 +25,7 @@ import dev.assent.sdk.internal.jdbc.sql.DatabaseErrors;
 import dev.assent.sdk.internal.transaction.DefaultGlobalTransaction.Role;
 import dev.assent.sdk.spi.TransactionEnd;
 import dev.assent.sdk.spi.TransactionObserver;
+import dev.assent.sdk.spi.TransactionTracer.Span;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -169,6 +171,8 @@ public final class TransactionCompleter {
         if (!callCounts.isComplete()) {
             observer.callReportMissing();
         }
+        Span span = scope.span().child("assent.commit").set("assent.xid", xid);
+        Runnable endTimings = initiator(xid).traceCommit(xid, span);
         CompletableFuture<Answer> answer =
                 initiator(xid).commit(xid, answerMode(transaction), callCounts, protocol(transaction));
         if (scope.awaitsOutcome()) {
@@ -181,7 +185,11 @@ public final class TransactionCompleter {
         return notifyObserver(
                 transaction,
                 withTimeout(ended, outcomeTimeout, CompletionResult.unanswered(xid, ""))
-                        .thenApply(this::withTimeoutDetail));
+                        .thenApply(result -> {
+                            endTimings.run();
+                            end(span, result);
+                            return withTimeoutDetail(result);
+                        }));
     }
 
     /**
@@ -286,13 +294,15 @@ public final class TransactionCompleter {
             }
         });
         // An interrupted caller rolls back a transaction that may already be rolling back. Report it only once.
-        if (observer == TransactionObserver.NONE || !transaction.claimObservedEnd()) {
+        Span span = transaction.scope().span();
+        if ((observer == TransactionObserver.NONE && span == Span.NONE) || !transaction.claimObservedEnd()) {
             return ending;
         }
         long beganNanos = clock.nowNanos();
         return ending.thenCompose(ended -> CompletableFuture.supplyAsync(
                 () -> {
                     CompletionResult verified = ended.verified();
+                    end(span.set("assent.xid", ended.xid()), verified);
                     Duration duration = Duration.ofNanos(clock.nowNanos() - beganNanos);
                     observer.transactionEnded(
                             new TransactionEnd(verified.knownOutcome(), verified.abortReason(), duration));
@@ -300,6 +310,21 @@ public final class TransactionCompleter {
                 },
                 // Verifying an abort may block, which session and timer threads must not.
                 ended.abortReason().isPresent() ? callbacks : Runnable::run));
+    }
+
+    /** Ends a span with codes only, because the detail of an abort may contain application data. */
+    private static void end(Span span, CompletionResult result) {
+        if (span != Span.NONE) {
+            String outcome = result.knownOutcome().map(Outcome::name).orElse("UNKNOWN");
+            boolean isCommitted = result.knownOutcome().equals(Optional.of(Outcome.COMMITTED));
+            span.set(BranchSpans.OUTCOME, outcome)
+                    .end(
+                            isCommitted
+                                    ? ""
+                                    : result.abortReason()
+                                            .map(AbortReason::name)
+                                            .orElse(outcome));
+        }
     }
 
     private static CompletionResult rollbackResult(TransactionId xid, Answer reply, AbortCause cause) {

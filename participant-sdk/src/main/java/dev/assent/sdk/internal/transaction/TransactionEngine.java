@@ -21,6 +21,8 @@ import dev.assent.sdk.internal.context.TransactionContext;
 import dev.assent.sdk.internal.fault.FaultHook;
 import dev.assent.sdk.internal.transaction.BeginThrottle.Permit;
 import dev.assent.sdk.internal.transaction.DefaultGlobalTransaction.Role;
+import dev.assent.sdk.spi.TransactionTracer;
+import dev.assent.sdk.spi.TransactionTracer.Span;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +46,7 @@ public final class TransactionEngine {
     private final FaultHook faults;
     private final TransactionCompleter completer;
     private final SpringConnectionCheck spring;
+    private final TransactionTracer tracer;
     private final BeginThrottle throttle = new BeginThrottle(new MonotonicClock()::nowNanos);
 
     /**
@@ -59,7 +62,9 @@ public final class TransactionEngine {
             Timeouts timeouts,
             FaultHook faults,
             TransactionCompleter completer,
-            SpringConnectionCheck spring) {
+            SpringConnectionCheck spring,
+            TransactionTracer tracer) {
+        this.tracer = tracer;
         this.initiators = initiators;
         this.timeouts = timeouts;
         this.faults = faults;
@@ -105,7 +110,8 @@ public final class TransactionEngine {
     private <T extends @Nullable Object, X extends Exception> Receipt<T> runInNew(
             DefaultGlobalTransaction transaction, TransactionalWork<T, X> work) throws X {
         T value;
-        try (ThreadBinding binding = transaction.bind()) {
+        try (ThreadBinding binding = transaction.bind();
+                TransactionTracer.Scope traced = transaction.activateSpan()) {
             value = AsyncReturnTypes.requireFinished(work.run(transaction));
         } catch (Throwable e) {
             transaction.markEnded();
@@ -193,8 +199,10 @@ public final class TransactionEngine {
                 ? CompletableFuture.completedFuture(throttle.exempt())
                 : throttle.admit(CallSite::ofCaller);
         boolean isNested = TransactionContext.isAwaitedByTransaction();
+        // Start the span on the calling thread, whose current span is its parent.
+        Span span = tracer.start("assent.transaction");
         return admitted.thenCompose(
-                permit -> begin(new Role.Initiator(completer, options, isManaged, permit), isNested));
+                permit -> begin(new Role.Initiator(completer, options, isManaged, permit, span), isNested));
     }
 
     private CompletableFuture<DefaultGlobalTransaction> begin(Role.Initiator role, boolean isNested) {
@@ -207,6 +215,10 @@ public final class TransactionEngine {
                 .whenComplete((transaction, failure) -> {
                     if (failure != null) {
                         role.permit().ended(false);
+                        role.span()
+                                .end(TransactionCompleter.unwrap(failure)
+                                        .getClass()
+                                        .getSimpleName());
                     }
                 })
                 .thenApply(transaction -> {
@@ -245,6 +257,7 @@ public final class TransactionEngine {
         faults.at(FaultPoint.BEGIN_SENT);
         TransactionContext scope = TransactionContext.ofInitiator(
                 xid::pin, options.protocol() == CommitProtocol.THREE_PHASE, options.timeout());
+        scope.setSpan(role.span());
         return new DefaultGlobalTransaction(scope, role);
     }
 

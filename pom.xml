@@ -52,6 +52,9 @@
     <!-- Libraries -->
     <grpc.version>1.83.1</grpc.version>
     <protobuf.version>4.36.2</protobuf.version>
+    <!-- The oldest versions that the SDK runs on. Generated code rejects a runtime that is older than its generator. -->
+    <grpc-floor.version>1.76.0</grpc-floor.version>
+    <protobuf-floor.version>4.32.1</protobuf-floor.version>
     <ratis.version>3.3.0</ratis.version>
     <hikaricp.version>7.1.0</hikaricp.version>
     <h2.version>2.5.252</h2.version>

@@ -32,7 +32,7 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protocVersion>${protobuf-floor.version}</protocVersion>
           <sourceDirectories>
             <sourceDirectory>src/main/proto</sourceDirectory>
           </sourceDirectories>
@@ -40,7 +40,7 @@
             <binaryMavenPlugin>
               <groupId>io.grpc</groupId>
               <artifactId>protoc-gen-grpc-java</artifactId>
-              <version>${grpc.version}</version>
+              <version>${grpc-floor.version}</version>
               <options>@generated=omit</options>
             </binaryMavenPlugin>
           </binaryMavenPlugins>

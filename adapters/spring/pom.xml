@@ -49,6 +49,10 @@
       <groupId>io.micrometer</groupId>
       <artifactId>context-propagation</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-tx</artifactId>
+    </dependency>
     <!-- The application provides these libraries, or does not use them. -->
     <dependency>
       <groupId>org.springframework</groupId>

@@ -12,6 +12,7 @@ import dev.assent.sdk.internal.propagation.MissingInterceptorDetector;
 import dev.assent.sdk.internal.runtime.AssentRuntime;
 import dev.assent.sdk.internal.runtime.ClusterConnector;
 import dev.assent.sdk.internal.runtime.GuardedObserver;
+import dev.assent.sdk.internal.runtime.ResourceRegistry;
 import dev.assent.sdk.internal.runtime.RuntimeConfig.NamedDataSource;
 import dev.assent.sdk.internal.runtime.RuntimeConfig;
 import dev.assent.sdk.internal.session.ClusterSession;
@@ -331,6 +332,41 @@ public final class AssentBuilder {
             MissingInterceptorDetector.install();
         }
         return AssentRuntime.start(setup, connector.orElseGet(() -> ClusterConnector.grpc(tls)), problems);
+    }
+
+    /**
+     * Completes the in-doubt branches of one resource with a temporary instance, instead of starting. Call this method
+     * before a schema migration that must precede {@link #start()}. If no branch is in doubt, it contacts no coordinator
+     * and creates no table.
+     *
+     * <p>This method removes the other resources and the observer from this builder. Start with a new builder.
+     *
+     * @param resource the name that was passed to {@link #resource}
+     * @param timeout the maximum time to wait for the branches
+     * @return false if branches are still in doubt after the timeout
+     * @throws ConfigurationException if a setting is invalid, or the database is unusable
+     */
+    public boolean recover(String resource, Duration timeout) {
+        resources.removeIf(each -> !each.name().equals(resource));
+        if (resources.isEmpty()) {
+            throw new IllegalArgumentException("Unknown resource '" + resource + "'. Add it with resource(…) first.");
+        }
+        if (!ResourceRegistry.mayHaveInDoubtBranches(resources.get(0))) {
+            return true;
+        }
+        requiringTransaction.clear();
+        secondInstanceResources.clear();
+        allowedStatements.clear();
+        LOG.info("Completing in-doubt branches: resource={}, timeout={}", resource, timeout);
+        try (Assent temporary = observer(TransactionObserver.NONE).closeTimeout(Duration.ZERO).start()) {
+            try {
+                temporary.awaitRecovered(timeout);
+                return true;
+            } catch (IllegalStateException e) {
+                LOG.warn("Could not complete in-doubt branches: resource={}", resource, e);
+                return false;
+            }
+        }
     }
 
     private RuntimeConfig validate(List<String> problems) {

@@ -34,9 +34,10 @@ import java.lang.annotation.Target;
 public @interface GlobalTransactional {
     /**
      * Sets the maximum time from the start of the transaction to its commit decision. The format is an integer and a
-     * unit (ms, s or min), from 10ms to 10min. Ignored if the method joins a transaction.
+     * unit (ms, s or min), from 10ms to 10min. Ignored if the method joins a transaction. Default: 30s, or
+     * {@code assent.transaction.timeout} in Spring Boot.
      */
-    String timeout() default "30s";
+    String timeout() default "";
 
     /** Sets whether the method joins, suspends or rejects the current transaction. */
     Propagation propagation() default Propagation.REQUIRED;
@@ -53,8 +54,11 @@ public @interface GlobalTransactional {
      */
     Class<? extends Exception>[] noRollbackFor() default {};
 
-    /** Sets the commit protocol. */
-    CommitProtocol protocol() default CommitProtocol.TWO_PHASE;
+    /**
+     * Sets the commit protocol; at most one value. Default: two-phase commit, or {@code assent.transaction.protocol} in
+     * Spring Boot.
+     */
+    CommitProtocol[] protocol() default {};
 
     /** Sets the point in the commit at which the method returns. */
     ReturnAfter returnAfter() default ReturnAfter.ALL_BRANCHES;

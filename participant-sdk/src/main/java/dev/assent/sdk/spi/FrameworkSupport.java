@@ -1,18 +1,20 @@
 package dev.assent.sdk.spi;
 
-import java.util.Set;
 import dev.assent.sdk.Assent;
 import dev.assent.sdk.ConfigurationException;
 import dev.assent.sdk.GlobalTransactional;
 import dev.assent.sdk.http.HeaderValues;
 import dev.assent.sdk.http.IncomingCall;
 import dev.assent.sdk.http.OutgoingCall;
+import dev.assent.sdk.internal.context.LocalRollbacks;
 import dev.assent.sdk.internal.proxy.AnnotationParser;
 import dev.assent.sdk.tcc.Compensable;
 import dev.assent.sdk.tcc.Tcc;
 import java.lang.reflect.Method;
 import java.net.URI;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +51,25 @@ public interface FrameworkSupport {
     static Optional<GlobalTransactional> annotationOf(Class<?> type, Method method) {
         return AnnotationParser.annotationOf(type, method);
     }
+
+    /** Returns the problems for which {@code intercept} would reject the annotation, so that a framework can fail early. */
+    static List<String> findProblems(GlobalTransactional annotation, Method method) {
+        return AnnotationParser.findProblems(annotation, method);
+    }
+
+    /**
+     * Reports that a framework rolls back one of its local transactions. This marks the current transaction rollback-only,
+     * even if the local one wrote nothing. It has no effect in a TCC method or an attempt, which undo their own work.
+     *
+     * @param reason a human-readable reason, which appears in the exception that the commit throws
+     * @return whether this method marked a transaction
+     */
+    static boolean reportLocalRollback(String reason) {
+        return LocalRollbacks.report(reason);
+    }
+
+    /** Returns the current status of this instance. Does not block. */
+    InstanceStatus status();
 
     /**
      * Runs an intercepted call as its annotation specifies. Intended for frameworks that create their own proxies, such

@@ -18,6 +18,11 @@ import org.springframework.util.FileSystemUtils;
 /** One coordinator and one PostgreSQL server, which all tests of a JVM share. Each starts on first use. */
 @SuppressWarnings("NullAway.Init")
 public final class TestServers {
+    /** A property that turns off JPA, which takes seconds to start. The class has another name in each Boot version. */
+    public static final String WITHOUT_JPA = "spring.autoconfigure.exclude="
+            + "org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration,"
+            + "org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration";
+
     private static final Path DIRECTORY = temporaryDirectory();
     private static final AtomicInteger DATABASES = new AtomicInteger();
     private static LocalCluster cluster;

@@ -35,6 +35,7 @@ public final class CallSite {
         String name = frame.getClassName();
         return name.startsWith("java.")
                 || name.startsWith("org.springframework.")
+                || name.startsWith("dev.assent.spring.")
                 || name.startsWith(INTERNAL)
                 || API_CLASSES.contains(name);
     }

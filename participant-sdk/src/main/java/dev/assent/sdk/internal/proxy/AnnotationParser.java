@@ -115,6 +115,13 @@ public final class AnnotationParser {
         return declared.orElseThrow();
     }
 
+    /** Implements {@link dev.assent.sdk.spi.FrameworkSupport#findProblems}. */
+    public static List<String> findProblems(GlobalTransactional annotation, Method method) {
+        List<String> problems = new ArrayList<>();
+        Optional<TransactionAttributes> unused = declared(method, annotation, Optional.empty(), problems);
+        return problems;
+    }
+
     /**
      * Returns whether a class or one of its supertypes has transactional methods for a framework to intercept.
      *
@@ -407,14 +414,19 @@ public final class AnnotationParser {
 
     private static Optional<TransactionOptions> options(
             Method method, GlobalTransactional annotation, List<String> problems) {
-        Matcher duration = DURATION.matcher(annotation.timeout().strip());
+        TransactionOptions defaults = TransactionOptions.DEFAULT;
+        if (annotation.protocol().length > 1) {
+            problems.add(displayName(method) + " lists several protocols. Keep one of them.");
+        }
+        Matcher duration = DURATION.matcher(
+                annotation.timeout().isEmpty() ? defaults.timeout().toMillis() + "ms" : annotation.timeout().strip());
         String why = "";
         if (duration.matches()) {
             long unitMillis = UNIT_MILLIS.getOrDefault(duration.group(2), 1L);
             Duration timeout = Duration.ofMillis(Long.parseLong(duration.group(1)) * unitMillis);
             try {
                 return Optional.of(new TransactionOptions(
-                        timeout, annotation.returnAfter(), annotation.propagation(), annotation.protocol()));
+                        timeout, annotation.returnAfter(), annotation.propagation(), Arrays.stream(annotation.protocol()).findFirst().orElse(defaults.protocol())));
             } catch (IllegalArgumentException e) {
                 why = " (" + e.getMessage() + ")";
             }

@@ -66,6 +66,7 @@ import dev.assent.sdk.internal.transaction.SpringConnectionCheck;
 import dev.assent.sdk.internal.transaction.TransactionCompleter;
 import dev.assent.sdk.internal.transaction.TransactionEngine;
 import dev.assent.sdk.spi.FrameworkSupport;
+import dev.assent.sdk.spi.InstanceStatus;
 import dev.assent.sdk.tcc.TccBuilder;
 import io.grpc.ClientInterceptor;
 import io.grpc.ServerInterceptor;
@@ -76,6 +77,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -528,6 +530,12 @@ public final class AssentRuntime implements Assent {
         public @Nullable Object intercept(
                 Class<?> type, Method method, @Nullable Object[] arguments, InterceptedCall call) throws Exception {
             return tries.intercept(type, method, arguments, call);
+        }
+
+        @Override
+        public InstanceStatus status() {
+            ClusterConnector.Connection open = connection;
+            return new InstanceStatus(isConnected(), open == null ? Map.of() : open.status(), resources.states());
         }
 
         @Override

@@ -1,5 +1,7 @@
 package dev.assent.sdk.internal.runtime;
 
+import java.util.concurrent.ConcurrentHashMap;
+import dev.assent.sdk.spi.ResourceState;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.assent.api.ClusterId;
 import dev.assent.api.ResourceName;
@@ -43,7 +45,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The resources of this instance. Opens and checks each database at startup, and closes what it opened. */
-final class ResourceRegistry implements AutoCloseable {
+public final class ResourceRegistry implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ResourceRegistry.class);
 
     /**
@@ -72,6 +74,7 @@ final class ResourceRegistry implements AutoCloseable {
 
     private final Map<ResourceName, UnaryOperator<Connection>> guards = new HashMap<>();
     private final AtomicReference<@Nullable ClusterId> cluster = new AtomicReference<>();
+    private final Map<String, ResourceState> states = new ConcurrentHashMap<>();
     private final PoolSizesByServer pools = new PoolSizesByServer();
 
     /** Opens and checks every configured resource, and adds each problem to {@code problems}. */
@@ -90,6 +93,24 @@ final class ResourceRegistry implements AutoCloseable {
             }
         }
         return databases;
+    }
+
+    /** Returns false only if the database certainly has no in-doubt branch of the resource. Changes nothing. */
+    public static boolean mayHaveInDoubtBranches(RuntimeConfig.NamedDataSource named) {
+        if (named.pool() instanceof XaDataSourceAdapter) {
+            return true;
+        }
+        try (JdbcResource resource = new JdbcResource(
+                new ResourceName(named.name()),
+                named.pool(),
+                new ResourceRegistry()::cluster,
+                Dialects.forDatabase(named.pool()),
+                JdbcSettings.PRODUCTION)) {
+            return !resource.inDoubt().isEmpty();
+        } catch (SQLException | IllegalArgumentException e) {
+            // The startup checks report the problem with its fix.
+            return true;
+        }
     }
 
     private void add(ResourceName name, DataSource pool, RuntimeConfig setup, List<String> problems) {
@@ -225,8 +246,16 @@ final class ResourceRegistry implements AutoCloseable {
     /** Passes a live view of each resource to the observer. */
     void registerWith(
             TransactionObserver observer, Supplier<Optional<List<UnresolvedBranch>>> unresolved, MonotonicClock clock) {
-        registrations.forEach((name, each) ->
-                observer.resourceRegistered(name, new DefaultResourceState(name, each.connections, unresolved, clock)));
+        registrations.forEach((name, each) -> {
+            ResourceState state = new DefaultResourceState(name, each.connections, unresolved, clock);
+            states.put(name.value(), state);
+            observer.resourceRegistered(name, state);
+        });
+    }
+
+    /** Returns the live view of each resource, by name. */
+    Map<String, ResourceState> states() {
+        return Map.copyOf(states);
     }
 
     private ClusterId cluster() {

@@ -3,7 +3,7 @@ package dev.assent.sdk.internal.session;
 import com.google.protobuf.MessageLite;
 import dev.assent.proto.v1.InstanceMessage;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import java.security.CodeSource;
 import java.util.List;
 import java.util.Optional;
@@ -13,15 +13,15 @@ import java.util.Optional;
  * suit other libraries.
  */
 public final class GrpcVersionCheck {
-    /** The versions that Assent is built with. Generated code rejects an older protobuf runtime. */
-    private static final String REQUIRED_VERSIONS = "gRPC 1.83.1 and protobuf 4.36.2";
+    /** The oldest versions that a test runs. Generated code rejects an older protobuf runtime. */
+    private static final String REQUIRED_VERSIONS = "gRPC 1.76.0 and protobuf 4.32.1";
 
     private GrpcVersionCheck() {}
 
     /** Returns an error message if the transport classes cannot be loaded, usually because a library is too old. */
     public static Optional<String> findProblem() {
         try {
-            List<Object> unused = List.of(MultiThreadIoEventLoopGroup.class, InstanceMessage.getDefaultInstance());
+            List<Object> unused = List.of(EventLoopGroup.class, InstanceMessage.getDefaultInstance());
             return Optional.empty();
         } catch (LinkageError e) {
             Throwable reason = e.getCause() == null ? e : e.getCause();

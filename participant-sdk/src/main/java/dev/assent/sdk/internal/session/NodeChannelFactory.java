@@ -7,11 +7,11 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
-import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
-import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,15 +38,15 @@ final class NodeChannelFactory implements AutoCloseable {
     private static final boolean IS_NATIVE = Epoll.isAvailable();
 
     private final AtomicReference<@Nullable Thread> thread = new AtomicReference<>();
-    private final MultiThreadIoEventLoopGroup loop;
+    private final EventLoopGroup loop;
     private final Duration connectTimeout;
     private final Optional<TlsSource> tls;
 
+    @SuppressWarnings("deprecation") // the replacement of these groups needs Netty 4.2, which older gRPC versions lack
     NodeChannelFactory(Duration connectTimeout, Optional<TlsSource> tls) {
         this.connectTimeout = connectTimeout;
         this.tls = tls;
-        this.loop = new MultiThreadIoEventLoopGroup(
-                1, this::newThread, IS_NATIVE ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+        this.loop = IS_NATIVE ? new EpollEventLoopGroup(1, this::newThread) : new NioEventLoopGroup(1, this::newThread);
     }
 
     /** Returns the event thread as an executor, which rejects tasks after the close. */

@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 final class H2StartupChecks {
     private static final int MIN_MAJOR = 2;
     private static final int MIN_MINOR = 5;
+    private static final int MIN_MINOR_IN_MEMORY = 3;
     private static final Pattern IN_MEMORY = Pattern.compile("(nio)?mem(FS|LZF):", Pattern.CASE_INSENSITIVE);
 
     private H2StartupChecks() {}
@@ -25,7 +26,9 @@ final class H2StartupChecks {
         String resource = "The H2 database of resource '" + scope.resource() + "' ";
         int major = metaData.getDatabaseMajorVersion();
         int minor = metaData.getDatabaseMinorVersion();
-        if (major < MIN_MAJOR || (major == MIN_MAJOR && minor < MIN_MINOR)) {
+        // An in-memory database keeps no vote in any version, and Spring Boot 3.5 to 4.1 select 2.3 or 2.4 for tests.
+        int minMinor = scope.development() && isInMemory(internal) ? MIN_MINOR_IN_MEMORY : MIN_MINOR;
+        if (major < MIN_MAJOR || (major == MIN_MAJOR && minor < minMinor)) {
             problems.add(new StartupProblem(
                     resource + "has version " + major + "." + minor + ".",
                     "Prepared transactions are tested with version 2.5 and later. Older versions may lose a vote.",

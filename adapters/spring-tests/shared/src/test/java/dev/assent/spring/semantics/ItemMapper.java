@@ -1,0 +1,10 @@
+package dev.assent.spring.semantics;
+
+import org.apache.ibatis.annotations.Insert;
+import org.apache.ibatis.annotations.Mapper;
+
+@Mapper
+interface ItemMapper {
+    @Insert("INSERT INTO item VALUES (#{id})")
+    void insert(String id);
+}

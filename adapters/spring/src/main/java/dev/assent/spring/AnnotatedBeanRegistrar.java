@@ -1,0 +1,111 @@
+package dev.assent.spring;
+
+import dev.assent.sdk.Assent;
+import dev.assent.sdk.ConfigurationException;
+import dev.assent.sdk.GlobalTransactional;
+import dev.assent.sdk.Propagation;
+import dev.assent.sdk.spi.FrameworkSupport;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
+import org.springframework.transaction.interceptor.TransactionAttribute;
+import org.springframework.transaction.interceptor.TransactionAttributeSource;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Checks the annotations of all beans at startup, and registers the TCC operations. Creates annotated lazy singletons,
+ * because recovery needs their Confirm and Cancel before any request does.
+ */
+final class AnnotatedBeanRegistrar implements SmartInitializingSingleton {
+    private static final Set<Integer> LEAVING_LEVELS = Set.of(
+            TransactionDefinition.PROPAGATION_REQUIRES_NEW,
+            TransactionDefinition.PROPAGATION_NOT_SUPPORTED,
+            TransactionDefinition.PROPAGATION_NEVER);
+
+    private final ConfigurableListableBeanFactory beans;
+    private final GlobalTransactionAdvisor advisor;
+    private final StartupSummary summary;
+    private final TransactionAttributeSource localAttributes = new AnnotationTransactionAttributeSource(false);
+    private final List<String> problems = new ArrayList<>();
+
+    AnnotatedBeanRegistrar(ConfigurableListableBeanFactory beans, GlobalTransactionAdvisor advisor, StartupSummary summary) {
+        this.beans = beans;
+        this.advisor = advisor;
+        this.summary = summary;
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        // Also starts Assent under spring.main.lazy-initialization.
+        FrameworkSupport support = beans.getBean(Assent.class).frameworkSupport();
+        for (String name : beans.getBeanNamesForType(Object.class)) {
+            // A scoped proxy only forwards to its target, which is a bean of its own.
+            Class<?> type = beans.containsBean(ScopedProxyUtils.getTargetBeanName(name))
+                    ? null
+                    : AutoProxyUtils.determineTargetClass(beans, name);
+            try {
+                if (type != null && GlobalTransactionAdvisor.isAnnotated(ClassUtils.getUserClass(type))) {
+                    register(name, type, support);
+                }
+            } catch (ConfigurationException e) {
+                problems.addAll(e.problems());
+            }
+        }
+        if (!problems.isEmpty()) {
+            throw AssentFactory.invalid(problems);
+        }
+    }
+
+    private void register(String name, Class<?> declared, FrameworkSupport support) {
+        Object bean = beans.isSingleton(name) ? beans.getBean(name) : null;
+        Class<?> type = ClassUtils.getUserClass(bean == null ? declared : AopProxyUtils.ultimateTargetClass(bean));
+        for (Method method : ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS)) {
+            check(type, method);
+        }
+        if (bean != null && !isAdvised(bean)) {
+            problems.add("Bean '" + name + "' has no Spring proxy that applies its Assent annotations. Put them on a class"
+                    + " that Spring instantiates, keep spring.aop.auto enabled, and do not inject the bean into a bean"
+                    + " post-processor.");
+        } else if (!FrameworkSupport.declaresTcc(type)) {
+            summary.add("transactional beans", name);
+        } else if (bean == null) {
+            problems.add("Bean '" + name + "' declares TCC operations, which recovery calls outside any request. Make it a"
+                    + " singleton.");
+        } else {
+            support.registerTcc(type, bean);
+            summary.add("TCC beans", name);
+        }
+    }
+
+    private void check(Class<?> type, Method method) {
+        Optional<GlobalTransactional> global = advisor.annotationOf(type, method);
+        global.map(annotation -> FrameworkSupport.findProblems(annotation, method)).ifPresent(problems::addAll);
+        boolean isInTransaction = GlobalTransactionAdvisor.isTry(method)
+                || global.map(GlobalTransactional::propagation)
+                        .filter(level -> level != Propagation.NOT_SUPPORTED && level != Propagation.NEVER)
+                        .isPresent();
+        TransactionAttribute local = isInTransaction ? localAttributes.getTransactionAttribute(method, type) : null;
+        if (local != null && LEAVING_LEVELS.contains(local.getPropagationBehavior())) {
+            problems.add(ClassUtils.getQualifiedMethodName(method, type)
+                    + " has @Transactional with REQUIRES_NEW, NOT_SUPPORTED or NEVER, so its work would leave the global"
+                    + " transaction. Remove that propagation, or move it to @GlobalTransactional.");
+        }
+    }
+
+    private boolean isAdvised(@Nullable Object bean) {
+        return bean instanceof Advised proxy
+                && (proxy.indexOf(advisor) >= 0 || isAdvised(AopProxyUtils.getSingletonTarget(bean)));
+    }
+}

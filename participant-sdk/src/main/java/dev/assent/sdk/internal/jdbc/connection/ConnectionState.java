@@ -211,7 +211,9 @@ final class ConnectionState {
     /** Runs work in the current work unit, with the read-only mode that it would have on the plain pool. */
     private @Nullable Object run(StatementEffect effect, Collection<Execution> parts, SqlCall call)
             throws SQLException {
-        branch.identity().beforeStatement();
+        if (branch.isUsed()) {
+            branch.identity().beforeStatement();
+        }
         checkIsolation();
         isolate();
         boolean mustNotWrite = mustNotWrite();
@@ -220,10 +222,15 @@ final class ConnectionState {
             ReadOnlyPolicy.check(parts);
         }
         // Locks would be lost when the branch leaves its read-only transaction.
-        if (runsReadOnly(
+        boolean runsReadOnly = runsReadOnly(
                 effect == StatementEffect.READS
                         ? readOnly
-                        : mustNotWrite && effect == StatementEffect.CHANGES && ReadOnlyPolicy.cannotCommit(parts))) {
+                        : mustNotWrite && effect == StatementEffect.CHANGES && ReadOnlyPolicy.cannotCommit(parts));
+        if (!branch.identity().isOpen()) {
+            // This is the first statement of the branch, or the first after the switch restarted its transaction.
+            branch.identity().beforeStatement();
+        }
+        if (runsReadOnly) {
             return call.run();
         }
         List<Long> chain = enterUnits();

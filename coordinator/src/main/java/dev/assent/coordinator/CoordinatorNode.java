@@ -217,7 +217,7 @@ public final class CoordinatorNode implements AutoCloseable {
         LOG.info("Node is serving: node={}, port={}", config.node().id(), listening.port());
         NodeStartupChecks.warnOfOpenPorts(config);
         if (config.cluster().development()) {
-            LOG.info("Development mode is on: three-phase commit is enabled and its peers are not authenticated");
+            LOG.info("Development mode is on: any caller can inject faults");
         }
     }
 

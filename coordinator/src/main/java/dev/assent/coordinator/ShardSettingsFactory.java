@@ -32,8 +32,7 @@ final class ShardSettingsFactory {
                 config.outcomes().retention().toNanos(),
                 ShardSettings.DEFAULTS.forgetEveryNanos(),
                 transactions.maxTransactions(),
-                transactionBytes,
-                config.cluster().development());
+                transactionBytes);
     }
 
     /**

@@ -200,8 +200,10 @@ class CoordinatorNodeTest {
     }
 
     @Test
-    void threePhaseCommitIsDecidedByTheBranchesThatJoined() throws Exception {
-        try (InProcessNodes cluster = new InProcessNodes(1, directory)) {
+    void threePhaseCommitIsDecidedByTheBranchesThatJoined() throws Exception { try (InProcessNodes cluster = new InProcessNodes(1, directory)) {
+NodeConfig config = cluster.configs.get(0);
+ClusterSettings of = config.cluster();
+cluster.configs.set(0, config.with(new ClusterSettings(of.name(), of.shards(), of.members(), false)));
             cluster.startAll();
             cluster.initialize();
             ManagedChannel channel = cluster.channel(cluster.leader().id());
@@ -226,26 +228,6 @@ class CoordinatorNodeTest {
                 one.expect(Frame.Kind.FORGET);
                 assertThat(outcome(cluster, xid)).isEqualTo(Outcome.COMMITTED);
                 assertThat(cluster.fatal).isEmpty();
-            }
-        }
-    }
-
-    /** Its peers are not authenticated: any process that knows the cluster's name could act as one. */
-    @Test
-    void threePhaseCommitRequiresDevelopmentMode() throws Exception {
-        try (InProcessNodes cluster = new InProcessNodes(1, directory)) {
-            NodeConfig config = cluster.configs.get(0);
-            ClusterSettings of = config.cluster();
-            cluster.configs.set(0, config.with(new ClusterSettings(of.name(), of.shards(), of.members(), false)));
-            cluster.startAll();
-            cluster.initialize();
-            ManagedChannel channel = cluster.channel(cluster.leader().id());
-            try (RawInstance one = new RawInstance(channel, 1);
-                    RawInstance other = new RawInstance(channel, 2)) {
-                Result result = commitInThreePhases(cluster, enlisted(cluster, one, other));
-                assertThat(result.getOutcome()).isEqualTo(Outcome.ABORTED);
-                assertThat(result.getCause().getDetail()).contains("development: true");
-                one.expect(Frame.Kind.ABORT_BRANCH);
             }
         }
     }

@@ -3,6 +3,7 @@ package dev.assent.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.assent.sdk.internal.threephase.PeerClient;
 import dev.assent.api.BranchId;
 import dev.assent.api.ClusterId;
 import dev.assent.api.TransactionId;
@@ -41,8 +42,8 @@ final class ForgedPeerRequests implements AutoCloseable {
     }
 
     /** Asserts that the peer at the address rejects each forged request. */
-    void assertAllRejected(String address) {
-        TicketKey key = TicketKey.withoutSecret(xid.cluster(), branches.get(0).resource());
+    void assertAllRejected(String address, TicketKey key) {
+assertRejected(address, xid, branches, new TicketKey(new byte[TicketKey.SIZE]).ticket(xid, branches));
         assertRejected(address, xid, branches, Ticket.of(new byte[Ticket.SIZE]));
         // A ticket must not be valid for another transaction, or for a smaller acceptor set, which would have a smaller
         // majority.
@@ -56,7 +57,7 @@ final class ForgedPeerRequests implements AutoCloseable {
         AcceptorInput inquire = new AcceptorInput.Inquire(acceptors.size() + 1L);
         PeerRequest question = new PeerRequest(
                 new BranchRef(target, acceptors.get(0)), acceptors.get(1), acceptors, ticket, "", inquire);
-        assertThatThrownBy(() -> channels.ask(question, List.of(address), Duration.ofSeconds(10))
+        assertThatThrownBy(() -> channels.ask(question, new PeerClient.Target(List.of(address), List.of()), Duration.ofSeconds(10))
                         .get(10, TimeUnit.SECONDS))
                 .cause()
                 .satisfies(refusal ->

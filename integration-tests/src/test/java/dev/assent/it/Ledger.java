@@ -80,6 +80,17 @@ final class Ledger implements DatabaseProbe, AutoCloseable {
         }
     }
 
+    /** Returns the secret from which the ledger's 3PC tickets are derived. */
+    byte[] ticketKey() {
+        return withConnection(connection -> {
+            try (Statement select = connection.createStatement();
+                    ResultSet row = select.executeQuery("SELECT state FROM assent_acceptor WHERE xid = 'ticket-key'")) {
+                row.next();
+                return row.getBytes(1);
+            }
+        });
+    }
+
     HikariDataSource pool() {
         return pool;
     }
@@ -141,6 +152,7 @@ final class Ledger implements DatabaseProbe, AutoCloseable {
             Set<String> evidence = database.column(connection, "xid", "assent_branch");
             if (database.hasTable(connection, "assent_acceptor")) {
                 evidence.addAll(database.column(connection, "xid", "assent_acceptor"));
+evidence.removeIf("ticket-key"::equals);
             }
             return evidence;
         });

@@ -1,5 +1,6 @@
 package dev.assent.it;
 
+import java.util.HexFormat;
 import dev.assent.sdk.Assent;
 import dev.assent.sdk.AssentBuilder;
 import dev.assent.sdk.FaultHookAccess;
@@ -97,7 +98,10 @@ final class LedgerParticipant implements AutoCloseable {
             case "evidence" -> {
                 return String.join(" ", ledger.commitMarkers());
             }
-            case "in-use" -> {
+            case "ticket-key" -> {
+ return HexFormat.of().formatHex(ledger.ticketKey());
+}
+case "in-use" -> {
                 return Integer.toString(ledger.connectionsInUse());
             }
             default -> throw new IllegalArgumentException("Unknown command: " + text);

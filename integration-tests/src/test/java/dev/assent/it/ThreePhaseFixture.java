@@ -1,5 +1,7 @@
 package dev.assent.it;
 
+import dev.assent.protocol.threephase.TicketKey;
+import java.util.HexFormat;
 import dev.assent.fixtures.Ports;
 import dev.assent.protocol.fault.FaultPoint;
 import dev.assent.protocol.fault.FaultPoint.Side;
@@ -109,6 +111,11 @@ final class ThreePhaseFixture implements AutoCloseable {
     /** Returns the service's 3PC peer address. */
     String peerAddress(String name) {
         return "127.0.0.1:" + peerPorts.get(name);
+    }
+
+    /** Returns the ticket key of a service, which only its database and the nodes know. */
+    TicketKey ticketKey(String name) {
+        return new TicketKey(HexFormat.of().parseHex(TextCall.send(service(name).channel(initiator), "ticket-key")));
     }
 
     // ---- transactions ----

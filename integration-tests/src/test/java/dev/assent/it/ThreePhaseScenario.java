@@ -257,7 +257,7 @@ record ThreePhaseScenario(String description, Set<Outcome> allowedOutcomes, Scri
                             () -> Optional.of(fixture.cluster().transaction(tx.xid()))
                                     .filter(known -> known.getBranchesCount() == 3));
                     try (ForgedPeerRequests forged = new ForgedPeerRequests(open)) {
-                        forged.assertAllRejected(fixture.peerAddress(ORDERS));
+                        forged.assertAllRejected(fixture.peerAddress(ORDERS), fixture.ticketKey(ORDERS));
                         assertThat(fixture.probe(ORDERS).commitMarkers())
                                 .as("rows written for forged requests")
                                 .doesNotContainAnyElementsOf(forged.xids());

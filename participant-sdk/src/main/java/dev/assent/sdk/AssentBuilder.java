@@ -395,10 +395,6 @@ public final class AssentBuilder {
         checkResourceNames("allowStatements", allowedStatements.keySet(), problems);
         problems.addAll(CodecRegistry.validate(codecs));
         Optional<PeerNetwork.Config> peering = PeerNetwork.Config.of(peerAddress, terminationTimes, problems);
-        if (peering.isPresent() && !development) {
-            problems.add("Three-phase commit requires development mode, because participants do not authenticate each"
-                    + " other. Set development(true), or remove threePhaseCommit(…).");
-        }
         TransactionObserver guardedObserver = GuardedObserver.of(observer);
         return new RuntimeConfig(
                 service,
@@ -418,8 +414,7 @@ public final class AssentBuilder {
                 new TransactionEngine.Timeouts(beginTimeout, outcomeTimeout),
                 admissionTimeout,
                 closeTimeout,
-                // A start that is rejected must not create the acceptor table or bind the peer address.
-                peering.filter(plan -> development));
+                peering);
     }
 
     private Optional<ParticipantFaults> activeFaults(

@@ -1,5 +1,6 @@
 package dev.assent.sdk;
 
+import dev.assent.protocol.threephase.TicketKey;
 import dev.assent.api.ClusterId;
 import dev.assent.api.InstanceId;
 import dev.assent.api.ResourceName;
@@ -96,8 +97,7 @@ class CoreCluster implements ClusterConnector, AutoCloseable {
                 usual.outcomeRetentionNanos(),
                 usual.forgetEveryNanos(),
                 usual.maxTransactions(),
-                usual.maxTransactionBytes(),
-                usual.servesThreePhase());
+                usual.maxTransactionBytes());
     }
 
     // ---- message delivery ----
@@ -326,5 +326,9 @@ class CoreCluster implements ClusterConnector, AutoCloseable {
             isClosed = true;
             onInstance(() -> crash(instance));
         }
+    }
+
+    TicketKey keyOf(ResourceName resource) {
+        return addresses.keyOf(resource);
     }
 }

@@ -20,8 +20,15 @@ import java.util.concurrent.ConcurrentHashMap;
 final class PeerAddresses {
     private final Map<ResourceName, String> byResource = new ConcurrentHashMap<>();
 
+    private final Map<ResourceName, TicketKey> keys = new ConcurrentHashMap<>();
+
+    TicketKey keyOf(ResourceName resource) {
+        return keys.getOrDefault(resource, new TicketKey(new byte[TicketKey.SIZE]));
+    }
+
     void add(SessionIdentity identity) {
         identity.resources().forEach(resource -> byResource.put(resource, identity.peerAddress()));
+keys.putAll(identity.ticketKeys());
     }
 
     /** Returns the peer address of the resource, or an empty string if there is none. */
@@ -49,7 +56,7 @@ final class PeerAddresses {
                     resource,
                     new AcceptorAddresses.Servers(
                             address.isEmpty() ? List.of() : List.of(address),
-                            TicketKey.withoutSecret(xid.cluster(), resource).ticket(xid, acceptors)));
+                            keyOf(resource).ticket(xid, acceptors)));
         }
         return new AcceptorAddresses(peers);
     }

@@ -16,7 +16,7 @@ final class ConfigKeys {
             ValueType.FLAG,
             "false",
             "Enables features that are unsafe in production: fault injection by any caller that reaches the client"
-                    + " port (./assent faults), and three-phase commit, whose peers are not authenticated yet. Shown in"
+                    + " port (./assent faults). Shown in"
                     + " the cluster status.");
 
     static final ConfigKey<Boolean> INSECURE = ConfigKey.withDefault(

@@ -7,9 +7,12 @@ import dev.assent.proto.tls.CertificateIdentity;
 import dev.assent.proto.v1.Hello;
 import dev.assent.protocol.access.Caller;
 import dev.assent.protocol.threephase.AcceptorAddresses;
+import dev.assent.protocol.threephase.TicketKey;
 import io.grpc.Status.Code;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +32,7 @@ sealed interface Handshake {
      *
      * @param version the negotiated protocol version
      * @param name the instance's stable name
-     * @param peerAddress the instance's 3PC peer address; empty if it has none
+     * @param peer the instance as a 3PC peer
      */
     record Accepted(
             int version,
@@ -37,7 +40,7 @@ sealed interface Handshake {
             String name,
             List<ResourceName> resources,
             List<ResourceName> secondInstanceResources,
-            String peerAddress)
+            PeerDirectory.Peer peer)
             implements Handshake {}
 
     /** The instance is refused. */
@@ -74,15 +77,13 @@ sealed interface Handshake {
                             + "'. Add the resource to its 'serves' list in the access file");
                 }
             }
-            String peerAddress =
-                    hello.getPeerAddress().isEmpty() ? "" : AcceptorAddresses.checkedAddress(hello.getPeerAddress());
             return new Accepted(
                     Math.min(newest, NEWEST_VERSION),
                     instance,
                     name(hello, instance),
                     resources(hello.getResourcesList()),
                     resources(hello.getSecondInstanceResourcesList()),
-                    peerAddress);
+                    peer(hello, ""));
         } catch (IllegalArgumentException malformed) {
             return invalid(malformed.getMessage());
         }
@@ -117,6 +118,18 @@ sealed interface Handshake {
         Set<ResourceName> resources = new LinkedHashSet<>();
         names.forEach(resource -> resources.add(new ResourceName(resource)));
         return List.copyOf(resources);
+    }
+
+    private static PeerDirectory.Peer peer(Hello hello, String identity) {
+        Map<ResourceName, TicketKey> keys = new HashMap<>();
+        // Only these resources are authorized. A key for any other would make the instance a peer of that resource.
+        for (String resource : hello.getResourcesList()) {
+            if (hello.containsTicketKeys(resource)) {
+                keys.put(new ResourceName(resource), new TicketKey(hello.getTicketKeysOrThrow(resource).toByteArray()));
+            }
+        }
+        String address = hello.getPeerAddress();
+        return new PeerDirectory.Peer(address.isEmpty() ? "" : AcceptorAddresses.checkedAddress(address), identity, keys);
     }
 
     private static Handshake invalid(@Nullable String problem) {

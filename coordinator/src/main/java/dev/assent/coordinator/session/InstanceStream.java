@@ -142,7 +142,7 @@ final class InstanceStream implements StreamObserver<MessageBytes> {
                                 accepted.name(),
                                 accepted.resources(),
                                 accepted.secondInstanceResources()),
-                        accepted.peerAddress());
+                        accepted.peer());
         if (replaced != null) {
             // Close the old stream first. It receives nothing more, even if this stream fails.
             replaced.end(

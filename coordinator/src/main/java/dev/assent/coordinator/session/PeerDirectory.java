@@ -8,58 +8,75 @@ import dev.assent.protocol.threephase.AcceptorAddresses;
 import dev.assent.protocol.threephase.TicketKey;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Tracks the resources and 3PC peer addresses of the connected instances. Branches receive these addresses in advance,
- * so that they can run the termination protocol without a node. Thread-safe.
+ * Tracks the connected instances that take part in three-phase commit. Branches receive their addresses, identities and
+ * tickets in advance, so that they can run the termination protocol without a node. Thread-safe.
  */
 final class PeerDirectory {
-    private final Map<InstanceId, Entry> entries = new ConcurrentHashMap<>();
+    private final Map<InstanceId, Peer> peers = new ConcurrentHashMap<>();
 
-    private record Entry(List<ResourceName> resources, String address) {}
+    /**
+     * An instance as a 3PC peer.
+     *
+     * @param address {@code host:port}; empty if the instance has no peer address
+     * @param identity the identity of its certificate; empty without TLS
+     * @param keys the ticket key of each resource for which it answers
+     */
+    record Peer(String address, String identity, Map<ResourceName, TicketKey> keys) {}
 
-    /** @param address {@code host:port}; empty if the instance has no peer address */
-    void add(InstanceId instance, List<ResourceName> resources, String address) {
-        if (address.isEmpty()) {
-            entries.remove(instance);
+    void add(InstanceId instance, Peer peer) {
+        if (peer.address().isEmpty()) {
+            peers.remove(instance);
         } else {
-            entries.put(instance, new Entry(resources, address));
+            peers.put(instance, peer);
         }
     }
 
     void remove(InstanceId instance) {
-        entries.remove(instance);
+        peers.remove(instance);
     }
 
-    /** Returns the known peer addresses for a transaction's branches. */
+    /** Returns the peers of a transaction's branches. A resource without a connected instance is omitted. */
     AcceptorAddresses peersOf(TransactionId xid, List<BranchId> acceptors) {
         SortedMap<ResourceName, AcceptorAddresses.Servers> byResource = new TreeMap<>();
-        for (BranchId acceptor : acceptors) {
-            byResource.computeIfAbsent(
-                    acceptor.resource(),
-                    resource -> new AcceptorAddresses.Servers(
-                            addresses(resource, acceptors),
-                            TicketKey.withoutSecret(xid.cluster(), resource).ticket(xid, acceptors)));
-        }
+        acceptors.stream().map(BranchId::resource).distinct().forEach(resource -> {
+            List<Peer> serving = serving(resource, acceptors);
+            if (!serving.isEmpty()) {
+                // An instance with another key uses another database. It rejects this ticket, and so cannot mistake a
+                // row that it lacks for a branch that never joined.
+                TicketKey key = Objects.requireNonNull(serving.get(0).keys().get(resource));
+                byResource.put(
+                        resource,
+                        new AcceptorAddresses.Servers(
+                                distinct(serving, Peer::address),
+                                key.ticket(xid, acceptors),
+                                distinct(serving, Peer::identity)));
+            }
+        });
         return new AcceptorAddresses(byResource);
     }
 
-    /**
-     * Returns a resource's addresses. The instances that own the branches come first, because they need no database
-     * lookup.
-     */
-    private List<String> addresses(ResourceName resource, List<BranchId> acceptors) {
-        Stream<Entry> owners = acceptors.stream()
+    /** Returns a resource's instances. Those that own the branches come first, because they need no database lookup. */
+    private List<Peer> serving(ResourceName resource, List<BranchId> acceptors) {
+        Stream<Peer> owners = acceptors.stream()
                 .filter(branch -> branch.resource().equals(resource))
-                .flatMap(branch -> Stream.ofNullable(entries.get(branch.instance())));
-        Stream<Entry> others =
-                entries.values().stream().filter(entry -> entry.resources().contains(resource));
-        return Stream.concat(owners, others)
-                .map(Entry::address)
+                .flatMap(branch -> Stream.ofNullable(peers.get(branch.instance())));
+        return Stream.concat(owners, peers.values().stream())
+                .filter(peer -> peer.keys().containsKey(resource))
+                .toList();
+    }
+
+    private static List<String> distinct(List<Peer> serving, Function<Peer, String> property) {
+        return serving.stream()
+                .map(property)
+                .filter(value -> !value.isEmpty())
                 .distinct()
                 .limit(AcceptorAddresses.MAX_ADDRESSES)
                 .toList();

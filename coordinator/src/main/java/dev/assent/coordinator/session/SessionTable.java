@@ -49,11 +49,11 @@ final class SessionTable {
     /**
      * Registers the stream as the destination for its instance's messages.
      *
-     * @param peerAddress the instance's 3PC peer address; empty if it has none
+     * @param peer the instance as a 3PC peer
      * @return the replaced stream, or null
      */
-    synchronized @Nullable InstanceStream open(InstanceStream stream, Input.SessionOpened opened, String peerAddress) {
-        peers.add(opened.instance(), opened.resources(), peerAddress);
+    synchronized @Nullable InstanceStream open(InstanceStream stream, Input.SessionOpened opened, PeerDirectory.Peer peer) {
+        peers.add(opened.instance(), peer);
         warnOfDuplicateName(opened);
         sessions.put(opened.instance(), opened);
         InstanceStream replaced = streams.put(opened.instance().incarnation(), stream);

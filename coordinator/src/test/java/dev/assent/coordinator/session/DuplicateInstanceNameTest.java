@@ -3,6 +3,7 @@ package dev.assent.coordinator.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 
+import java.util.Map;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -41,7 +42,7 @@ class DuplicateInstanceNameTest {
 
     private InstanceStream open(String incarnation, String name) {
         InstanceStream stream = mock();
-        table.open(stream, new Input.SessionOpened(new InstanceId(incarnation), name, List.of()), "");
+        table.open(stream, new Input.SessionOpened(new InstanceId(incarnation), name, List.of()), new PeerDirectory.Peer("", "", Map.of()));
         return stream;
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import dev.assent.api.BranchId;
 import dev.assent.api.InstanceId;
 import dev.assent.api.ResourceName;
@@ -141,14 +142,14 @@ class ParticipantSessionsTest {
     @Test
     void joinIncludesPeerAddresses() throws Exception {
         connected("z9y8x7w6v5u4").welcome();
-        TestParticipant other = TestParticipant.connect(node.channel)
-                .send(TestParticipant.hello("b1b2b3b4b5b6")
-                        .clearResources()
-                        .addResources("stock")
+ByteString stockKey = ByteString.copyFromUtf8("s".repeat(TicketKey.SIZE));
+ByteString ledgerKey = ByteString.copyFromUtf8("l".repeat(TicketKey.SIZE));
+// A key for a resource that the instance does not serve must not make it a peer of that resource.
+TestParticipant other = TestParticipant.connect(node.channel).send(TestParticipant.hello("b1b2b3b4b5b6").clearResources().addResources("stock").putTicketKeys("stock", stockKey).putTicketKeys("ledger", stockKey)
                         .setPeerAddress("stock-1:7200"));
         other.welcome();
         TestParticipant process = TestParticipant.connect(node.channel)
-                .send(TestParticipant.hello(ME.incarnation()).setPeerAddress("[::1]:7201"));
+                .send(TestParticipant.hello(ME.incarnation()).putTicketKeys("ledger", ledgerKey).setPeerAddress("[::1]:7201"));
         process.welcome();
         CommandSender sender = node.sessions.commandSender(1);
         BranchId stock = BranchId.parse("stock.b1b2b3b4b5b6.1");
@@ -162,7 +163,7 @@ class ParticipantSessionsTest {
                 .extracting(Peers::getResource, Peers::getAddressesList)
                 .containsExactly(tuple("ledger", List.of("[::1]:7201")), tuple("stock", List.of("stock-1:7200")));
         Ticket ticket = Ticket.of(sent.getPeers(1).getTicket().toByteArray());
-        TicketKey ofStock = TicketKey.withoutSecret(TestNode.CLUSTER, stock.resource());
+        TicketKey ofStock = new TicketKey(stockKey.toByteArray());
         assertThat(ofStock.isValid(ticket, XID, List.of(BRANCH, stock))).isTrue();
 
         sender.send(ME, new Command.Terminate(XID, BRANCH, List.of(BRANCH, stock)));
@@ -176,8 +177,7 @@ class ParticipantSessionsTest {
                 assertThat(node.second.inputs()).contains(new Input.SessionClosed(stock.instance(), false)));
         sender.send(ME, join);
         sender.flush();
-        assertThat(process.next().getFrames(0).getElectorate().getPeers(1).getAddressesList())
-                .isEmpty();
+        assertThat(process.next().getFrames(0).getElectorate().getPeersList()).extracting(Peers::getResource).containsExactly("ledger");
     }
 
     @Test

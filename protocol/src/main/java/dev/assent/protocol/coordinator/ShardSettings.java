@@ -22,8 +22,6 @@ import java.time.Duration;
  * @param maxTransactions the maximum number of open transactions; default 100,000
  * @param maxTransactionBytes the approximate memory limit for open transactions, of which one instance may use half;
  *     default 256 MiB
- * @param servesThreePhase whether three-phase commit is enabled. If not, a transaction that requests it aborts, but one
- *     already started still completes
  */
 public record ShardSettings(
         long timeoutNanos,
@@ -38,8 +36,7 @@ public record ShardSettings(
         long outcomeRetentionNanos,
         long forgetEveryNanos,
         int maxTransactions,
-        long maxTransactionBytes,
-        boolean servesThreePhase) {
+        long maxTransactionBytes) {
     public static final ShardSettings DEFAULTS = new ShardSettings(
             Duration.ofSeconds(30).toNanos(),
             Duration.ofMinutes(10).toNanos(),
@@ -53,8 +50,7 @@ public record ShardSettings(
             Duration.ofHours(1).toNanos(),
             Duration.ofSeconds(10).toNanos(),
             100_000,
-            256L << 20,
-            true);
+            256L << 20);
 
     public ShardSettings {
         requirePositive("timeout", timeoutNanos);

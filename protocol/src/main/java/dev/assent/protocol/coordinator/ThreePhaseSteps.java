@@ -45,11 +45,6 @@ final class ThreePhaseSteps {
     private static final AbortCause WITHOUT_EFFECT =
             AbortCause.of(AbortReason.NOT_KNOWN, "no branch had anything to commit");
 
-    private static final AbortCause NOT_ENABLED = AbortCause.of(
-            AbortReason.ROLLED_BACK,
-            "three-phase commit is available only on a development cluster (`development: true`); retry the"
-                    + " transaction with two-phase commit");
-
     private ThreePhaseSteps() {}
 
     /** Returns whether three-phase commit, rather than two-phase commit, handles this input. */
@@ -90,16 +85,6 @@ final class ThreePhaseSteps {
     }
 
     private static TransactionStep startVoting(Active tx, TransactionInput input, TransactionStepContext context) {
-        if (input instanceof TransactionInput.CommitRequested requested
-                && !context.settings().servesThreePhase()) {
-            // Do not fall back to two-phase commit: the caller relies on completion without a coordinator.
-            return AbortSteps.abort(
-                    tx.xid(),
-                    tx.branches(),
-                    NOT_ENABLED,
-                    List.of(new WaitingRequest(requested.request(), requested.mode())),
-                    context);
-        }
         List<EnlistedBranch> unvoted = tx.branches().stream()
                 .map(b -> EnlistedBranch.enlisted(b.id(), liveOwner(b, context)))
                 .toList();

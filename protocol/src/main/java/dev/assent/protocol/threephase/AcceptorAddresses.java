@@ -26,7 +26,8 @@ public record AcceptorAddresses(SortedMap<ResourceName, Servers> byResource) {
     public static final int MAX_ADDRESS_LENGTH = 261;
 
     private static final Pattern ADDRESS = Pattern.compile("(?:\\[[^\\]\\s]+]|[^:\\[\\]\\s/]+):([0-9]{1,5})");
-    private static final int MAX_PORT = 65_535;
+    private static final Pattern IDENTITY = Pattern.compile("[!-~]{1,2048}");
+private static final int MAX_PORT = 65_535;
 
     /** No addresses are known. */
     public static final AcceptorAddresses UNKNOWN = new AcceptorAddresses(Collections.emptySortedMap());
@@ -67,9 +68,20 @@ public record AcceptorAddresses(SortedMap<ResourceName, Servers> byResource) {
      *
      * @param addresses {@code host:port} of each instance; empty if they have no open port
      * @param ticket the ticket to present to them
+     * @param identities the certificate identities that may speak for the resource; empty if the cluster has no TLS
      */
-    public record Servers(List<String> addresses, Ticket ticket) {
+    public record Servers(List<String> addresses, Ticket ticket, List<String> identities) {
+        /** Creates the servers of a cluster without TLS. */
+        public Servers(List<String> addresses, Ticket ticket) {
+            this(addresses, ticket, List.of());
+        }
+
         public Servers {
+            identities = List.copyOf(identities);
+            if (identities.size() > MAX_ADDRESSES || !identities.stream().allMatch(IDENTITY.asMatchPredicate())) {
+                throw new IllegalArgumentException("a resource has at most " + MAX_ADDRESSES
+                        + " identities, each of at most 2,048 printable characters without spaces");
+            }
             addresses = List.copyOf(addresses);
             if (addresses.size() > MAX_ADDRESSES) {
                 throw new IllegalArgumentException(
@@ -79,7 +91,7 @@ public record AcceptorAddresses(SortedMap<ResourceName, Servers> byResource) {
         }
 
         private Servers with(Servers newer) {
-            return newer.addresses.isEmpty() ? new Servers(addresses, newer.ticket) : newer;
+            return newer.addresses.isEmpty() ? new Servers(addresses, newer.ticket, identities) : newer;
         }
     }
 }

@@ -14,28 +14,33 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Creates and verifies the tickets of one resource: HMAC-SHA-256 (RFC 2104) over the xid and its acceptors. The shard's
- * leader creates them, and the resource's instances verify them. Immutable.
+ * Creates and verifies the tickets of one resource: HMAC-SHA-256 (RFC 2104) over the xid and its acceptors. The key is
+ * random and is stored in the resource's database. The resource's instances send it to the nodes. The shard's leader
+ * creates tickets, and the instances verify them. Immutable.
  */
 public final class TicketKey {
+    /** The size of a key, in bytes. */
+    public static final int SIZE = 32;
+
     private static final String ALGORITHM = "HmacSHA256";
 
     private final SecretKeySpec key;
 
-    private TicketKey(byte[] key) {
-        this.key = new SecretKeySpec(key, ALGORITHM);
+    /**
+     * Creates a key from secret bytes.
+     *
+     * @throws IllegalArgumentException unless there are exactly {@value #SIZE} bytes
+     */
+    public TicketKey(byte[] secret) {
+        if (secret.length != SIZE) {
+            throw new IllegalArgumentException("a ticket key must have " + SIZE + " bytes");
+        }
+        this.key = new SecretKeySpec(secret, ALGORITHM);
     }
 
-    /**
-     * Derives the key of a cluster without a secret from the cluster's identity, which every node and instance knows.
-     *
-     * <p>This key catches mistakes: calls meant for another resource, transaction or cluster incarnation, and differing
-     * acceptor sets. It does not stop an attacker, because every xid contains the identity. Three-phase commit is
-     * therefore for development only until instances authenticate.
-     */
-    public static TicketKey withoutSecret(ClusterId cluster, ResourceName resource) {
-        byte[] known = ("assent without secret " + cluster).getBytes(StandardCharsets.US_ASCII);
-        return new TicketKey(new TicketKey(known).digest(resource.value()));
+    /** Returns the secret as a new array. */
+    public byte[] bytes() {
+        return key.getEncoded();
     }
 
     /** Returns the ticket for the acceptors of this transaction. */

@@ -35,8 +35,7 @@ final class CompetingNodes {
             Duration.ofHours(1).toNanos(),
             Duration.ofSeconds(10).toNanos(),
             100,
-            ShardSettings.DEFAULTS.maxTransactionBytes(),
-            true);
+            ShardSettings.DEFAULTS.maxTransactionBytes());
     private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
     private static final int MAX_TRANSACTIONS = 8;
 

@@ -37,8 +37,7 @@ class OutcomeRetentionTest {
                 RETENTION_MILLIS * 1_000_000,
                 d.forgetEveryNanos(),
                 d.maxTransactions(),
-                d.maxTransactionBytes(),
-                true);
+                d.maxTransactionBytes());
     }
 
     /** Creates a leader of term 5 with two ended ranges of term 4, and an unended decision in a third. */

@@ -87,16 +87,7 @@ final class ShardScenario {
     }
 
     /** Returns the default settings with another transaction memory limit. */
-    static ShardSettings withTransactionBytes(long most) {
-        return settings(most, true);
-    }
-
-    /** Returns the default settings with three-phase commit disabled. */
-    static ShardSettings withoutThreePhase() {
-        return settings(ShardSettings.DEFAULTS.maxTransactionBytes(), false);
-    }
-
-    private static ShardSettings settings(long maxTransactionBytes, boolean servesThreePhase) {
+    static ShardSettings withTransactionBytes(long maxTransactionBytes) {
         ShardSettings d = ShardSettings.DEFAULTS;
         return new ShardSettings(
                 d.timeoutNanos(),
@@ -111,8 +102,7 @@ final class ShardScenario {
                 d.outcomeRetentionNanos(),
                 d.forgetEveryNanos(),
                 d.maxTransactions(),
-                maxTransactionBytes,
-                servesThreePhase);
+                maxTransactionBytes);
     }
 
     ShardScenario sessions() {

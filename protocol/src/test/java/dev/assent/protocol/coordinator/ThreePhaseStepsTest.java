@@ -301,31 +301,6 @@ class ThreePhaseStepsTest {
         assertThat(s.last()).containsExactly(new Effect.Append(new CommitDecided(EARLIER, List.of(A1, B1), 0)));
     }
 
-    /** Falling back to two-phase commit would give a different guarantee than the caller requested. */
-    @Test
-    void transactionAbortsIfThreePhaseIsDisabled() {
-        ShardSettings settings = ShardScenario.withoutThreePhase();
-        ShardScenario s = ShardScenario.ready(settings).enlist(X, A1).enlist(X, B1);
-        requestCommit(s);
-        assertThat(s.answers())
-                .singleElement()
-                .isInstanceOfSatisfying(
-                        Answer.Aborted.class,
-                        aborted -> assertThat(aborted.cause().detail()).contains("development"));
-        assertThat(s.commands())
-                .containsExactlyInAnyOrder(new Command.AbortBranch(X, A1), new Command.AbortBranch(X, B1));
-    }
-
-    /** The branches own the decision of an earlier leader's proposal, whatever this leader's configuration. */
-    @Test
-    void startedCommitContinuesIfThreePhaseIsDisabled() {
-        ShardScenario s = ShardScenario.follower(ShardScenario.withoutThreePhase())
-                .sessions()
-                .entryTerm(TERM - 1);
-        s.applied(new PreCommitStarted(EARLIER, List.of(A1, B1))).wins(TERM);
-        assertThat(s.commands()).hasSize(2).allMatch(Command.AskAcceptor.class::isInstance);
-    }
-
     @Test
     void newLeaderProposesAgainAndDecidesInItsOwnTerm() {
         ShardScenario s = ShardScenario.follower().sessions().entryTerm(TERM - 1);

@@ -3,6 +3,7 @@ package dev.assent.protocol.threephase;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import java.util.HexFormat;
 import dev.assent.api.BranchId;
 import dev.assent.api.ClusterId;
 import dev.assent.api.ResourceName;
@@ -17,7 +18,7 @@ class TicketKeyTest {
     private static final BranchId STOCK = BranchId.parse("stock.z9y8x7w6v5u4.1");
     private static final List<BranchId> BOTH = List.of(LEDGER, STOCK);
 
-    private final TicketKey key = TicketKey.withoutSecret(CLUSTER, LEDGER.resource());
+    private final TicketKey key = new TicketKey(HexFormat.of().parseHex("38ca24bc955edc923f891c2f9c994e33febe9bb7c77ca0f9e26a1fd838c4f0fb"));
 
     @Test
     void ticketIsValidForItsTransactionAndAcceptorsOnly() {
@@ -31,13 +32,9 @@ class TicketKeyTest {
 
     /** Otherwise a caller that is authorized for one resource could call all others. */
     @Test
-    void everyResourceAndClusterIncarnationHasItsOwnKey() {
-        Ticket ticket = key.ticket(XID, BOTH);
-        assertThat(TicketKey.withoutSecret(CLUSTER, new ResourceName("stock")).isValid(ticket, XID, BOTH))
-                .isFalse();
-        assertThat(TicketKey.withoutSecret(ClusterId.parse("bank-restored"), LEDGER.resource())
-                        .isValid(ticket, XID, BOTH))
-                .isFalse();
+    void ticketIsInvalidUnderAnotherKey() {
+        assertThat(new TicketKey(new byte[TicketKey.SIZE]).isValid(key.ticket(XID, BOTH), XID, BOTH)).isFalse();
+        assertThatIllegalArgumentException().isThrownBy(() -> new TicketKey(new byte[1]));
     }
 
     /**

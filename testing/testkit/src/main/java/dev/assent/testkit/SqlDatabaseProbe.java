@@ -63,7 +63,7 @@ public final class SqlDatabaseProbe implements DatabaseProbe {
         Set<String> xids = new TreeSet<>(strings("SELECT xid FROM assent_branch"));
         // Only databases that take part in three-phase commit have this table.
         if (hasTable("assent_acceptor")) {
-            xids.addAll(strings("SELECT xid FROM assent_acceptor"));
+            xids.addAll(strings("SELECT xid FROM assent_acceptor WHERE xid <> 'ticket-key'"));
         }
         return xids;
     }

@@ -58,6 +58,7 @@ import dev.assent.sdk.internal.tcc.TccOperationRegistry;
 import dev.assent.sdk.internal.tcc.TryRunner;
 import dev.assent.sdk.internal.tcc.codec.CodecRegistry;
 import dev.assent.sdk.internal.threephase.AcceptorDriver;
+import dev.assent.sdk.internal.threephase.PeerAuthorization;
 import dev.assent.sdk.internal.threephase.PeerNetwork;
 import dev.assent.sdk.internal.threephase.ThreePhaseBranches;
 import dev.assent.sdk.internal.transaction.AsyncTransactionEngine;
@@ -195,8 +196,10 @@ public final class AssentRuntime implements Assent {
         InstanceId instance = instanceOf(config, nonce);
         ResourceRegistry resources = ResourceRegistry.open(config, problems);
         Optional<PeerNetwork> peering = PeerNetwork.open(config.peering(), config.faults(), problems);
-        SessionIdentity identity = identity(config, nonce, resources, peering, problems);
+        boolean isValid = identity(config, nonce, resources, peering, problems) != null;
         resources.createTables(problems);
+        // The identity is complete only now, because the tables hold the ticket keys.
+        SessionIdentity identity = isValid ? identity(config, nonce, resources, peering, problems) : null;
         if (!problems.isEmpty() || identity == null) {
             peering.ifPresent(PeerNetwork::close);
             resources.close();
@@ -240,7 +243,7 @@ public final class AssentRuntime implements Assent {
                     resources.names(),
                     Optional.empty(),
                     "assent-java " + config.service(),
-                    peering.map(PeerNetwork::address).orElse(""),
+                    peering.map(PeerNetwork::address).orElse(""), resources.ticketKeys(),
                     resources.names().stream()
                             .filter(name -> config.secondInstanceResources().contains(name.value()))
                             .toList());
@@ -335,7 +338,7 @@ public final class AssentRuntime implements Assent {
                     initiatorDriver, Optional.of(createBranchDriver(cluster, id, link, reporting)), Optional.empty());
         }
         BranchDriver branches = createBranchDriver(cluster, id, link, reporting);
-        AcceptorDriver acceptors = peering.get().join(cluster, id, joined.get(), branches, reporting);
+        AcceptorDriver acceptors = peering.get().join(new PeerAuthorization(cluster, resources.ticketKeys()), id, joined.get(), branches, reporting);
         return new SessionDispatcher.Drivers(initiatorDriver, Optional.of(branches), Optional.of(acceptors));
     }
 

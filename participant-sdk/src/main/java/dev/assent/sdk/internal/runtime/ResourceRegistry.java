@@ -1,13 +1,12 @@
 package dev.assent.sdk.internal.runtime;
 
-import java.util.concurrent.ConcurrentHashMap;
-import dev.assent.sdk.spi.ResourceState;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.assent.api.ClusterId;
 import dev.assent.api.ResourceName;
 import dev.assent.protocol.branch.BranchRef;
 import dev.assent.protocol.branch.UnresolvedBranch;
 import dev.assent.protocol.deadlock.LockWait;
+import dev.assent.protocol.threephase.TicketKey;
 import dev.assent.sdk.internal.concurrent.MonotonicClock;
 import dev.assent.sdk.internal.context.BranchConnectionProvider;
 import dev.assent.sdk.internal.context.NonTransactionalWriteGuard;
@@ -21,6 +20,7 @@ import dev.assent.sdk.internal.jdbc.pool.XaDataSourceAdapter;
 import dev.assent.sdk.internal.jdbc.sql.DatabaseErrors;
 import dev.assent.sdk.internal.tcc.TccFence;
 import dev.assent.sdk.internal.threephase.AcceptorTable;
+import dev.assent.sdk.spi.ResourceState;
 import dev.assent.sdk.spi.TransactionObserver;
 import dev.assent.sdk.spi.dialect.Dialect;
 import dev.assent.sdk.spi.dialect.StartupProblem;
@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -76,6 +77,8 @@ public final class ResourceRegistry implements AutoCloseable {
     private final AtomicReference<@Nullable ClusterId> cluster = new AtomicReference<>();
     private final Map<String, ResourceState> states = new ConcurrentHashMap<>();
     private final PoolSizesByServer pools = new PoolSizesByServer();
+    private final Map<ResourceName, TicketKey> ticketKeys = new HashMap<>();
+private final PoolSizesByServer pools = new PoolSizesByServer();
 
     /** Opens and checks every configured resource, and adds each problem to {@code problems}. */
     static ResourceRegistry open(RuntimeConfig setup, List<String> problems) {
@@ -216,11 +219,11 @@ public final class ResourceRegistry implements AutoCloseable {
         });
     }
 
-    private static void setUpAcceptors(
+    private void setUpAcceptors(
             ResourceName name, AcceptorTable acceptors, boolean creates, List<String> problems) {
         try {
             if (creates) {
-                acceptors.createTable();
+                acceptors.createTable(); ticketKeys.put(name, acceptors.ticketKey());
             } else {
                 acceptors.inspect();
             }
@@ -275,6 +278,11 @@ public final class ResourceRegistry implements AutoCloseable {
         Map<ResourceName, TccFence> fences = new LinkedHashMap<>();
         registrations.forEach((name, each) -> each.fences.ifPresent(found -> fences.put(name, found)));
         return fences;
+    }
+
+    /** Returns the ticket key of each resource that takes part in three-phase commit, once the tables exist. */
+    Map<ResourceName, TicketKey> ticketKeys() {
+        return Map.copyOf(ticketKeys);
     }
 
     /** Returns the acceptor store of each resource that takes part in three-phase commit. */

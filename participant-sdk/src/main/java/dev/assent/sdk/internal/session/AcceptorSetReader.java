@@ -45,7 +45,7 @@ final class AcceptorSetReader {
                     branches.stream().anyMatch(b -> b.resource().equals(resource)),
                     "no branch belongs to resource " + resource);
             AcceptorAddresses.Servers servers = new AcceptorAddresses.Servers(
-                    peers.getAddressesList(), Ticket.of(peers.getTicket().toByteArray()));
+                    peers.getAddressesList(), Ticket.of(peers.getTicket().toByteArray()), peers.getIdentitiesList());
             check(byResource.put(resource, servers) == null, "the peers of resource " + resource + " are listed twice");
         }
         return new AcceptorAddresses(byResource);

@@ -1,5 +1,6 @@
 package dev.assent.sdk.internal.session;
 
+import com.google.protobuf.ByteString;
 import dev.assent.api.ClusterId;
 import dev.assent.api.TransactionId;
 import dev.assent.proto.v1.Hello;
@@ -299,6 +300,7 @@ final class NodeLink {
                 .setCluster(context.cluster().cluster().map(ClusterId::toString).orElse(""))
                 .setSoftware(identity.software())
                 .setPeerAddress(identity.peerAddress());
+identity.ticketKeys().forEach((resource, key) -> hello.putTicketKeys(resource.value(), ByteString.copyFrom(key.bytes())));
         identity.resources().forEach(resource -> hello.addResources(resource.value()));
         identity.secondInstanceResources().forEach(resource -> hello.addSecondInstanceResources(resource.value()));
         return hello.build();

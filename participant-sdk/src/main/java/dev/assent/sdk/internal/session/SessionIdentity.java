@@ -4,7 +4,9 @@ import dev.assent.api.ClusterId;
 import dev.assent.api.InstanceId;
 import dev.assent.api.ResourceName;
 import dev.assent.protocol.threephase.AcceptorAddresses;
+import dev.assent.protocol.threephase.TicketKey;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -18,6 +20,7 @@ import java.util.regex.Pattern;
  * @param cluster the cluster that it belongs to; if empty, the first cluster that sends a welcome
  * @param software the human-readable library name and version
  * @param peerAddress the {@code host:port} at which 3PC peers reach this process; empty if there is none
+ * @param ticketKeys the ticket key of each resource that takes part in three-phase commit
  * @param secondInstanceResources the resources that it may share with another instance within one transaction
  */
 public record SessionIdentity(
@@ -27,7 +30,7 @@ public record SessionIdentity(
         List<ResourceName> resources,
         Optional<ClusterId> cluster,
         String software,
-        String peerAddress,
+        String peerAddress, Map<ResourceName, TicketKey> ticketKeys,
         List<ResourceName> secondInstanceResources) {
     /** The maximum number of resources per process. */
     public static final int MAX_RESOURCES = 64;
@@ -36,7 +39,7 @@ public record SessionIdentity(
     private static final int MAX_SOFTWARE_LENGTH = 100;
 
     public SessionIdentity {
-        resources = List.copyOf(resources);
+        resources = List.copyOf(resources); ticketKeys = Map.copyOf(ticketKeys);
         secondInstanceResources = List.copyOf(secondInstanceResources);
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException(
@@ -61,7 +64,7 @@ public record SessionIdentity(
             List<ResourceName> resources,
             Optional<ClusterId> cluster,
             String software) {
-        this(instance, "", name, resources, cluster, software, "", List.of());
+        this(instance, "", name, resources, cluster, software, "", Map.of(), List.of());
     }
 
     /** Omits the nonce. */

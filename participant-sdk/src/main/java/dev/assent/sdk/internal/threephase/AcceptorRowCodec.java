@@ -27,6 +27,7 @@ import java.util.stream.Collectors;
  * -                                               or READ_ONLY
  * orders-db.7c2p4m9q1z5t.4 stock-db.x1y2…         the acceptors
  * orders-db 0a1b… 10.0.0.7:7300 10.0.0.8:7300     for each resource: ticket and addresses
+ * = orders-db spiffe://shop/service/orders        with TLS, the identities that may speak for the resource
  * + orders-db 10.0.0.9:7300                       the address of the latest caller
  * </pre>
  */
@@ -36,7 +37,8 @@ final class AcceptorRowCodec {
     private static final String READ_ONLY = "READ_ONLY";
     private static final String NONE = "-";
     private static final String CALLER = "+ ";
-    private static final int PEERS_FROM = 3;
+    private static final String IDENTITIES = "= ";
+private static final int PEERS_FROM = 3;
 
     private AcceptorRowCodec() {}
 
@@ -56,6 +58,7 @@ final class AcceptorRowCodec {
             // Omit malformed addresses, which cannot be dialed and would corrupt the row when it is parsed.
             servers.addresses().stream().filter(AcceptorRowCodec::isPlain).forEach(words::add);
             lines.add(String.join(" ", words));
+if (!servers.identities().isEmpty()) { lines.add(IDENTITIES + resource + " " + String.join(" ", servers.identities())); }
         });
         row.callers().forEach((resource, address) -> {
             if (isPlain(address)) {
@@ -129,8 +132,11 @@ final class AcceptorRowCodec {
     private static AcceptorAddresses peers(List<String> lines) {
         TreeMap<ResourceName, AcceptorAddresses.Servers> byResource = new TreeMap<>();
         for (String line : lines) {
-            if (!line.startsWith(CALLER)) {
-                List<String> words = words(line);
+            List<String> words = words(line);
+            if (line.startsWith(IDENTITIES)) {
+                byResource.computeIfPresent(new ResourceName(words.get(1)), (resource, servers) ->
+                    new AcceptorAddresses.Servers(servers.addresses(), servers.ticket(), words.subList(2, words.size())));
+            } else if (!line.startsWith(CALLER)) {
                 AcceptorAddresses.Servers servers =
                         new AcceptorAddresses.Servers(words.subList(2, words.size()), new Ticket(words.get(1)));
                 byResource.put(new ResourceName(words.get(0)), servers);

@@ -1,5 +1,7 @@
 package dev.assent.sdk.internal.threephase;
 
+import dev.assent.protocol.threephase.TicketKey;
+import java.security.SecureRandom;
 import dev.assent.api.ClusterId;
 import dev.assent.api.ResourceName;
 import dev.assent.api.TransactionId;
@@ -35,6 +37,9 @@ public final class AcceptorTable {
     private static final int MAX_ATTEMPTS = 50;
 
     private static final int PAGE_SIZE = 256;
+
+    /** The xid column of the row that holds a resource's ticket key. The row's branch ID is the resource's name. */
+    private static final String TICKET_KEY = "ticket-key";
 
     private final ResourceName resource;
     private final Supplier<ClusterId> cluster;
@@ -105,6 +110,50 @@ public final class AcceptorTable {
             TableProbe.run(connection, "assent_acceptor", false);
             return true;
         });
+    }
+
+    /**
+     * Returns the resource's ticket key, and generates it if the database has none. All instances of the resource get
+     * the same key, also after a restart while no node is available.
+     */
+    public TicketKey ticketKey() throws SQLException {
+        return internal.with(connection -> {
+            Optional<byte[]> stored = readTicketKey(connection);
+            if (stored.isEmpty()) {
+                insertTicketKey(connection);
+                stored = readTicketKey(connection);
+            }
+            // Another instance may have written the row without syncing it yet.
+            dialect.force(connection);
+            return new TicketKey(stored.filter(key -> key.length == TicketKey.SIZE)
+                    .orElseThrow(() -> new SQLException("the row '" + TICKET_KEY + "' is damaged; delete it")));
+        });
+    }
+
+    private Optional<byte[]> readTicketKey(Connection connection) throws SQLException {
+        try (PreparedStatement select = connection.prepareStatement(sql.read())) {
+            select.setString(1, TICKET_KEY);
+            select.setString(2, resource.value());
+            try (ResultSet result = select.executeQuery()) {
+                return result.next() ? Optional.of(result.getBytes(1)) : Optional.empty();
+            }
+        }
+    }
+
+    private void insertTicketKey(Connection connection) throws SQLException {
+        byte[] secret = new byte[TicketKey.SIZE];
+        new SecureRandom().nextBytes(secret);
+        try {
+            int unused = dialect.changeDurably(connection, sql.insert(), insert -> {
+                insert.setString(1, TICKET_KEY);
+                insert.setString(2, resource.value());
+                insert.setBytes(3, secret);
+            });
+        } catch (SQLException e) {
+            if (!BranchRows.isDuplicate(e)) {
+                throw e;
+            }
+        }
     }
 
     private static boolean tableExists(Connection connection) {

@@ -30,7 +30,8 @@ public final class GrpcPeerClient implements PeerClient, AutoCloseable {
     private boolean isClosed;
 
     @Override
-    public CompletableFuture<List<AcceptorAnswer>> ask(PeerRequest question, List<String> addresses, Duration timeout) {
+    public CompletableFuture<List<AcceptorAnswer>> ask(PeerRequest question, Target target, Duration timeout) {
+List<String> addresses = target.addresses();
         CompletableFuture<List<AcceptorAnswer>> answered = new CompletableFuture<>();
         if (!permits.tryAcquire()) {
             answered.completeExceptionally(new IllegalStateException("too many peer requests are in flight"));

@@ -1,5 +1,8 @@
 package dev.assent.sdk.internal.threephase;
 
+import dev.assent.protocol.threephase.AcceptorAddresses;
+import java.util.List;
+import java.util.Map;
 import dev.assent.api.ClusterId;
 import dev.assent.api.ResourceName;
 import dev.assent.protocol.threephase.AcceptorState;
@@ -10,16 +13,14 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Authorizes peer requests to the branches of this process. The peer must serve the resource of the branch that it
- * represents, present a valid ticket, and name the same acceptors as the row. No other caller may create an absent row,
- * because that would abort the transaction.
+ * Authorizes peer requests to the branches of this process. The peer must always present a valid ticket, because even a
+ * query of an absent row aborts the transaction. If there is a row, the peer must also name the same acceptors, and
+ * have an identity that the row lists for the branch that it represents.
  *
  * @param cluster the cluster of this process; transactions of other clusters are rejected
  * @param keys the keys that verify the tickets of each resource
- * @param callerServes tests whether the current caller has proved that it serves a resource
  */
-public record PeerAuthorization(
-        ClusterId cluster, Function<ResourceName, TicketKey> keys, Predicate<ResourceName> callerServes) {
+public record PeerAuthorization(ClusterId cluster, Map<ResourceName, TicketKey> keys) {
 
     /**
      * Checks a request before any database access.
@@ -27,10 +28,9 @@ public record PeerAuthorization(
      * @throws PeerNotAuthorizedException if the peer is not authorized
      */
     void check(PeerRequest request) {
-        ResourceName resource = request.branch().branch().resource();
+        TicketKey key = keys.get(request.branch().branch().resource());
         boolean isAuthorized = request.branch().xid().cluster().equals(cluster)
-                && callerServes.test(request.caller().resource())
-                && keys.apply(resource)
+                && key != null && key
                         .isValid(request.ticket(), request.branch().xid(), request.acceptors());
         if (!isAuthorized) {
             throw refused(request);
@@ -49,7 +49,7 @@ public record PeerAuthorization(
             throw refused(request);
         } else if (row.isAbsent() || row.acceptors().isEmpty()) {
             return new AcceptorRow(row.state(), row.isReadOnly(), request.acceptors(), row.peers());
-        } else if (!row.acceptors().equals(request.acceptors())) {
+        } else if (!row.acceptors().equals(request.acceptors()) || !callerServes(request, row)) {
             throw refused(request);
         } else if (row.state() instanceof AcceptorState.Undecided undecided
                 && request.ballot() > undecided.promised() + Proposal.FARTHEST_AHEAD) {
@@ -59,6 +59,15 @@ public record PeerAuthorization(
         return request.callerAddress().isEmpty()
                 ? row
                 : row.withCaller(request.caller().resource(), request.callerAddress());
+    }
+
+    /** The ticket suffices if the row lists no identity: without TLS, or if a peer's query created the row. */
+    private static boolean callerServes(PeerRequest request, AcceptorRow row) {
+        List<String> listed = row.peers()
+                .of(request.caller().resource())
+                .map(AcceptorAddresses.Servers::identities)
+                .orElse(List.of());
+        return listed.isEmpty() || listed.contains(request.callerIdentity());
     }
 
     private static PeerNotAuthorizedException refused(PeerRequest request) {

@@ -15,10 +15,10 @@ import java.util.function.Supplier;
 public record PeerFaultHooks(FaultHook faults) {
     /** Wraps the client for outbound requests. */
     public PeerClient outbound(PeerClient others) {
-        return (request, addresses, timeout) -> pass(
+        return (request, target, timeout) -> pass(
                 FaultPoint.PEER_BEFORE_SEND,
                 new BranchRef(request.branch().xid(), request.caller()),
-                () -> others.ask(request, addresses, timeout));
+                () -> others.ask(request, target, timeout));
     }
 
     /** Wraps the handler of inbound requests. */

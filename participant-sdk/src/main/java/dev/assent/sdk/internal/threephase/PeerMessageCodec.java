@@ -40,14 +40,14 @@ final class PeerMessageCodec {
     }
 
     /** @throws IllegalArgumentException if the request is malformed */
-    static PeerRequest read(AskRequest request) {
+    static PeerRequest read(AskRequest request, String callerIdentity) {
         return new PeerRequest(
                 new BranchRef(TransactionId.parse(request.getXid()), BranchId.parse(request.getBranch())),
                 BranchId.parse(request.getCaller()),
                 request.getAcceptorsList().stream().map(BranchId::parse).toList(),
                 Ticket.of(request.getTicket().toByteArray()),
                 request.getCallerAddress(),
-                input(request));
+                input(request), callerIdentity);
     }
 
     private static AcceptorInput input(AskRequest request) {

@@ -103,10 +103,7 @@ public final class PeerNetwork implements AutoCloseable {
 
     /** Creates the acceptor driver and starts passing peer requests to it. Called once the cluster is known. */
     public AcceptorDriver join(
-            ClusterId cluster, InstanceId instance, ThreePhaseBranches joined, BranchDriver branches, Clocks clocks) {
-        // Without TLS, peers cannot prove which resources they own, so all resources are admitted.
-        PeerAuthorization admission = new PeerAuthorization(
-                cluster, resource -> TicketKey.withoutSecret(cluster, resource), resource -> true);
+            PeerAuthorization admission, InstanceId instance, ThreePhaseBranches joined, BranchDriver branches, Clocks clocks) {
         AcceptorDriver.Config setting = new AcceptorDriver.Config(
                 instance,
                 admission,

@@ -18,6 +18,7 @@ import java.util.List;
  * @param ticket proves that the caller received the acceptor set from the coordinator
  * @param callerAddress the address at which the sender can be reached; empty if there is none
  * @param input an {@code Inquire}, {@code Propose} or {@code Learn}; its ballot must belong to the caller
+ * @param callerIdentity the identity of the sender's certificate, which the receiver adds; otherwise empty
  */
 public record PeerRequest(
         BranchRef branch,
@@ -25,7 +26,11 @@ public record PeerRequest(
         List<BranchId> acceptors,
         Ticket ticket,
         String callerAddress,
-        AcceptorInput input) {
+        AcceptorInput input, String callerIdentity) {
+    /** Creates a request to send. */
+    public PeerRequest(BranchRef branch, BranchId caller, List<BranchId> acceptors, Ticket ticket, String callerAddress, AcceptorInput input) {
+        this(branch, caller, acceptors, ticket, callerAddress, input, "");
+    }
 
     /** @throws IllegalArgumentException if the request violates the protocol */
     public PeerRequest {
@@ -38,7 +43,7 @@ public record PeerRequest(
         check(callerIndex >= 0, caller + " is not one of the acceptors");
         check(acceptors.contains(branch.branch()), branch.branch() + " is not one of the acceptors");
         check(!caller.equals(branch.branch()), "a branch must not send a peer request to itself");
-        check(callerAddress.length() <= AcceptorAddresses.MAX_ADDRESS_LENGTH, "the caller's address is too long");
+        if (!callerAddress.isEmpty()) { AcceptorAddresses.checkedAddress(callerAddress); }
         if (input instanceof AcceptorInput.Inquire || input instanceof AcceptorInput.Propose) {
             checkBallot(ballotOf(input), quorums, callerIndex);
         } else {

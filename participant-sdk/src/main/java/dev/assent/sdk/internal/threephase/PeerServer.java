@@ -1,5 +1,6 @@
 package dev.assent.sdk.internal.threephase;
 
+import io.grpc.Context;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import java.io.IOException;
@@ -7,6 +8,9 @@ import java.net.InetSocketAddress;
 
 /** The gRPC server that receives requests from 3PC peers. */
 public final class PeerServer implements AutoCloseable {
+    /** The identity of the current caller's certificate; empty without TLS. */
+    static final Context.Key<String> CALLER = Context.keyWithDefault("assent-peer", "");
+
     private final Server server;
     private final String host;
 

@@ -22,6 +22,7 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
@@ -374,7 +375,7 @@ class ClusterSessionTest {
 
     private static SessionIdentity identity(Optional<ClusterId> cluster) {
         List<ResourceName> ledger = List.of(new ResourceName("ledger"));
-        return new SessionIdentity(ME, "", "shop-1", ledger, cluster, "assent-java test", "", ledger);
+        return new SessionIdentity(ME, "", "shop-1", ledger, cluster, "assent-java test", "", Map.of(), ledger);
     }
 
     private static Leadership leads(int shard, long term) {

@@ -101,8 +101,7 @@ class AcceptorDriverTest {
         };
         PeerAuthorization admission = new PeerAuthorization(
                 PeerRequestFixtures.CLUSTER,
-                each -> TicketKey.withoutSecret(PeerRequestFixtures.CLUSTER, each),
-                each -> true);
+                Map.of(name, PeerRequestFixtures.KEY));
         driverFactory = times -> new AcceptorDriver(
                 new AcceptorDriver.Config(
                         new InstanceId("8c2p4m9q1z5t"), admission, peers, "", times, 20 * MILLI, FaultHook.NONE),

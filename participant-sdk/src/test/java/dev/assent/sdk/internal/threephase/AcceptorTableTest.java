@@ -95,6 +95,14 @@ class AcceptorTableTest {
     }
 
     @Test
+    void processesShareOneRandomTicketKeyThatIsNoAcceptorRow() throws SQLException {
+        byte[] key = processes.get(0).ticketKey().bytes();
+
+        assertThat(processes.get(1).ticketKey().bytes()).isEqualTo(key).isNotEqualTo(new byte[key.length]);
+        assertThat(processes.get(0).clusters()).isEmpty();
+    }
+
+    @Test
     void everyProcessSeesWritesOfOthers() throws SQLException {
         Proposal commit = new Proposal(Proposal.FIRST, Decision.COMMIT);
         assertThat(applyInput(0, LocalBranchStatus.OPEN, JOIN).action()).isEqualTo(Acceptor.BranchAction.PREPARE);
@@ -262,7 +270,7 @@ class AcceptorTableTest {
     void rowsRoundTrip() {
         Ticket ticket = Ticket.of(new byte[Ticket.SIZE]);
         AcceptorAddresses peers = new AcceptorAddresses(new TreeMap<>(Map.of(
-                JdbcFixture.RESOURCE, new AcceptorAddresses.Servers(List.of("10.0.0.7:7300", "[::1]:7300"), ticket))));
+                JdbcFixture.RESOURCE, new AcceptorAddresses.Servers(List.of("10.0.0.7:7300", "[::1]:7300"), ticket, List.of("spiffe://shop/service/a", "spiffe://shop/service/b")))));
         for (AcceptorState state : List.of(
                 AcceptorState.REFUSED,
                 new AcceptorState.Decided(Decision.ABORT),

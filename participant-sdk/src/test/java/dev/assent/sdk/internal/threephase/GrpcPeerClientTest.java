@@ -44,7 +44,7 @@ class GrpcPeerClientTest {
     }
 
     private List<AcceptorAnswer> ask(String first) throws Exception {
-        return channels.ask(REQUEST, List.of(first, server.address()), TIMEOUT)
+        return channels.ask(REQUEST, new PeerClient.Target(List.of(first, server.address()), List.of()), TIMEOUT)
                 .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 

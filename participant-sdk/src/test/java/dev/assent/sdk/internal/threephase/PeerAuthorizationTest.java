@@ -3,6 +3,11 @@ package dev.assent.sdk.internal.threephase;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import dev.assent.protocol.threephase.AcceptorAddresses;
+import java.util.function.Function;
+import java.util.TreeMap;
+import java.util.Map;
+import java.util.List;
 import dev.assent.protocol.threephase.AcceptorInput;
 import dev.assent.protocol.threephase.AcceptorState;
 import dev.assent.protocol.threephase.LocalBranchStatus;
@@ -20,6 +25,22 @@ class PeerAuthorizationTest {
     private static AcceptorRow admit(long ballot, AcceptorRow row, String address) {
         PeerRequest request = PeerRequestFixtures.fromStock(new AcceptorInput.Inquire(ballot), address);
         return PeerAuthorization.checkAgainstRow(request, row, LocalBranchStatus.PREPARED);
+    }
+
+    // Otherwise a participant could speak for another's branch, and so could any holder of a leaked ticket.
+    @Test
+    void callerMustHaveAnIdentityThatIsListedForItsBranch() {
+        PeerRequest sent = PeerRequestFixtures.fromStock(new AcceptorInput.Inquire(3));
+        AcceptorRow row = row(Proposal.FIRST).withPeers(new AcceptorAddresses(new TreeMap<>(Map.of(
+                PeerRequestFixtures.ORDERS.resource(), new AcceptorAddresses.Servers(List.of("a:1"), sent.ticket(), List.of("id:orders")),
+                PeerRequestFixtures.STOCK.resource(), new AcceptorAddresses.Servers(List.of("b:1"), sent.ticket(), List.of("id:stock"))))));
+        Function<String, AcceptorRow> askAs = identity -> PeerAuthorization.checkAgainstRow(
+                PeerMessageCodec.read(PeerMessageCodec.write(sent), identity), row, LocalBranchStatus.PREPARED);
+
+        assertThat(askAs.apply("id:stock")).isEqualTo(row);
+        for (String other : List.of("id:orders", "id:stranger", "")) {
+            assertThatExceptionOfType(PeerNotAuthorizedException.class).isThrownBy(() -> askAs.apply(other));
+        }
     }
 
     // Otherwise one request can exhaust the ballot numbers, and the transaction never terminates.

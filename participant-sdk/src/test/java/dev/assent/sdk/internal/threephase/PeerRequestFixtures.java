@@ -20,7 +20,8 @@ public final class PeerRequestFixtures {
     static final ClusterId CLUSTER = new ClusterId("shop", "k3j9x0ab");
     static final BranchId ORDERS = new BranchId(new ResourceName("orders-db"), new InstanceId("7c2p4m9q1z5t"), 1);
     static final BranchId STOCK = new BranchId(new ResourceName("stock-db"), new InstanceId("7c2p4m9q1z5u"), 1);
-    static final List<BranchId> ACCEPTORS = List.of(ORDERS, STOCK);
+    static final TicketKey KEY = new TicketKey(new byte[TicketKey.SIZE]);
+static final List<BranchId> ACCEPTORS = List.of(ORDERS, STOCK);
 
     private PeerRequestFixtures() {}
 
@@ -42,7 +43,7 @@ public final class PeerRequestFixtures {
 
     static PeerRequest fromStock(AcceptorInput input, String address) {
         BranchRef asked = orders(1);
-        Ticket ticket = TicketKey.withoutSecret(CLUSTER, ORDERS.resource()).ticket(asked.xid(), ACCEPTORS);
+        Ticket ticket = KEY.ticket(asked.xid(), ACCEPTORS);
         return new PeerRequest(asked, STOCK, ACCEPTORS, ticket, address, input);
     }
 }

@@ -131,8 +131,7 @@ record ModelParameters(
                 isForgetful ? MILLI : draws.nanos(MILLI, 1, 1, 2_000, 3_600_000),
                 draws.nanos(MILLI, 300, 2_000, 10_000),
                 draws.of(100_000, 100_000, 20),
-                ShardSettings.DEFAULTS.maxTransactionBytes(),
-                true);
+                ShardSettings.DEFAULTS.maxTransactionBytes());
     }
 
     private static BranchSettings branch(Draws draws) {

@@ -60,8 +60,7 @@ final class ScriptedShard {
             HOUR,
             HOUR,
             1_000,
-            ShardSettings.DEFAULTS.maxTransactionBytes(),
-            true);
+            ShardSettings.DEFAULTS.maxTransactionBytes());
 
     final ReplicatedState state = new ReplicatedState();
     final ShardCore core = new ShardCore(new ShardIdentity(ClusterModel.CLUSTER, SHARD, NODE, 7), SETTINGS, state);

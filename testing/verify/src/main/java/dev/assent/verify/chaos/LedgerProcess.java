@@ -80,7 +80,7 @@ final class LedgerProcess {
                 PreparedBranches.in(connection).forEach(name -> found.addLeftovers("prepared:" + name));
                 LedgerTables.rows(connection, "SELECT xid FROM assent_branch")
                         .forEach(xid -> found.addLeftovers("evidence:" + xid));
-                LedgerTables.rows(connection, "SELECT xid FROM assent_acceptor")
+                LedgerTables.rows(connection, "SELECT xid FROM assent_acceptor WHERE xid <> 'ticket-key'")
                         .forEach(xid -> found.addLeftovers("acceptor:" + xid));
                 LedgerTables.rows(connection, "SELECT id FROM held").forEach(id -> found.addLeftovers("held:" + id));
             }

@@ -36,8 +36,7 @@ final class TimerLevels {
             NEVER_NANOS,
             ShardSettings.DEFAULTS.forgetEveryNanos(),
             1_000,
-            ShardSettings.DEFAULTS.maxTransactionBytes(),
-            true);
+            ShardSettings.DEFAULTS.maxTransactionBytes());
 
     private static final Backoff REPEAT = new Backoff(REPEAT_NANOS, 4 * REPEAT_NANOS);
 

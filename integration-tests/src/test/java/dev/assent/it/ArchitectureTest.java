@@ -75,8 +75,9 @@ class ArchitectureTest {
             Map.entry(
                     "dev.assent.sdk.internal.dialect.h2.H2OpeningToken",
                     "a random token for each opening of a database"),
+            Map.entry("dev.assent.sdk.internal.threephase.PeerTransport", "the thread of the 3PC port"),
             Map.entry("dev.assent.sdk.internal.threephase.AcceptorTable", "generates the ticket key of a resource"),
-Map.entry("dev.assent.sdk.internal.jdbc.TableProbe", "random keys for the rows that it rolls back"),
+            Map.entry("dev.assent.sdk.internal.jdbc.TableProbe", "random keys for the rows that it rolls back"),
             Map.entry(
                     "dev.assent.sdk.internal.dialect.mysql.MySqlTccTransaction", "a random name for an XA transaction"),
             Map.entry("dev.assent.sdk.internal.tcc.TccCompletion", "the timeout of a Confirm or Cancel"),

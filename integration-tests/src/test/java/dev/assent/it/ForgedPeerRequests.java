@@ -3,7 +3,6 @@ package dev.assent.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.assent.sdk.internal.threephase.PeerClient;
 import dev.assent.api.BranchId;
 import dev.assent.api.ClusterId;
 import dev.assent.api.TransactionId;
@@ -13,10 +12,14 @@ import dev.assent.protocol.threephase.AcceptorInput;
 import dev.assent.protocol.threephase.Ticket;
 import dev.assent.protocol.threephase.TicketKey;
 import dev.assent.sdk.internal.threephase.GrpcPeerClient;
+import dev.assent.sdk.internal.threephase.PeerClient;
 import dev.assent.sdk.internal.threephase.PeerRequest;
+import dev.assent.sdk.internal.threephase.PeerTransport;
 import io.grpc.Status;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -24,13 +27,14 @@ import java.util.concurrent.TimeUnit;
  * transaction.
  */
 final class ForgedPeerRequests implements AutoCloseable {
-    private final GrpcPeerClient channels = new GrpcPeerClient();
+    private final PeerTransport transport = new PeerTransport(Optional.empty());
+    private final GrpcPeerClient channels = new GrpcPeerClient(transport);
     private final TransactionId xid;
     private final TransactionId next;
     private final TransactionId otherCluster;
     private final List<BranchId> branches;
 
-    ForgedPeerRequests(TransactionView transaction) {
+    ForgedPeerRequests(TransactionView transaction) throws IOException {
         xid = TransactionId.parse(transaction.getXid());
         next = new TransactionId(xid.cluster(), xid.shard(), xid.term(), xid.seq() + 1);
         otherCluster =
@@ -43,7 +47,7 @@ final class ForgedPeerRequests implements AutoCloseable {
 
     /** Asserts that the peer at the address rejects each forged request. */
     void assertAllRejected(String address, TicketKey key) {
-assertRejected(address, xid, branches, new TicketKey(new byte[TicketKey.SIZE]).ticket(xid, branches));
+        assertRejected(address, xid, branches, new TicketKey(new byte[TicketKey.SIZE]).ticket(xid, branches));
         assertRejected(address, xid, branches, Ticket.of(new byte[Ticket.SIZE]));
         // A ticket must not be valid for another transaction, or for a smaller acceptor set, which would have a smaller
         // majority.
@@ -57,7 +61,8 @@ assertRejected(address, xid, branches, new TicketKey(new byte[TicketKey.SIZE]).t
         AcceptorInput inquire = new AcceptorInput.Inquire(acceptors.size() + 1L);
         PeerRequest question = new PeerRequest(
                 new BranchRef(target, acceptors.get(0)), acceptors.get(1), acceptors, ticket, "", inquire);
-        assertThatThrownBy(() -> channels.ask(question, new PeerClient.Target(List.of(address), List.of()), Duration.ofSeconds(10))
+        assertThatThrownBy(() -> channels.ask(
+                                question, new PeerClient.Target(List.of(address), List.of()), Duration.ofSeconds(10))
                         .get(10, TimeUnit.SECONDS))
                 .cause()
                 .satisfies(refusal ->
@@ -72,5 +77,6 @@ assertRejected(address, xid, branches, new TicketKey(new byte[TicketKey.SIZE]).t
     @Override
     public void close() {
         channels.close();
+        transport.close();
     }
 }

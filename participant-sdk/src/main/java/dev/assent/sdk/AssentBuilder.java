@@ -19,6 +19,7 @@ import dev.assent.sdk.internal.session.ClusterSession;
 import dev.assent.sdk.internal.session.GrpcVersionCheck;
 import dev.assent.sdk.internal.tcc.ContextValues;
 import dev.assent.sdk.internal.tcc.codec.CodecRegistry;
+import dev.assent.sdk.internal.threephase.PeerAddress;
 import dev.assent.sdk.internal.threephase.PeerNetwork;
 import dev.assent.sdk.internal.transaction.TransactionEngine;
 import dev.assent.sdk.spi.TransactionObserver;
@@ -70,6 +71,7 @@ public final class AssentBuilder {
     private Optional<TlsSource> tls = Optional.empty();
     private Optional<ClusterConnector> connector = Optional.empty();
     private String peerAddress = "";
+    private String advertisedPeerAddress = "";
     private TerminationTimeouts terminationTimes = TerminationTimeouts.DEFAULTS;
     private TransactionObserver observer = TransactionObserver.NONE;
     private TransactionTracer tracer = TransactionTracer.NONE;
@@ -209,17 +211,37 @@ public final class AssentBuilder {
 
     /**
      * Enables participation in {@link CommitProtocol#THREE_PHASE three-phase commit}. If no coordinator responds, the
-     * other participants of a transaction contact this instance at the given address. Default: disabled, and the
-     * instance votes NO in three-phase transactions.
+     * other participants of a transaction contact this instance. It listens for them on a free port, at the address from
+     * which this machine reaches the coordinators. Default: disabled, and the instance votes NO in three-phase
+     * transactions.
      *
-     * <p>Requires development mode, because participants do not authenticate each other. The databases must still pass
-     * the production checks, because other participants rely on their durability.
+     * <p>With {@link #tls}, participants authenticate each other with their certificates. The databases must pass the
+     * production checks even in development mode, because other participants rely on their durability.
+     */
+    public AssentBuilder threePhaseCommit() {
+        return threePhaseCommit(":0");
+    }
+
+    /**
+     * Enables {@linkplain #threePhaseCommit() three-phase commit} at the given address. Use a fixed port if a firewall
+     * separates the participants.
      *
-     * @param address the {@code host:port} at which this instance listens and other participants reach it; port 0
-     *     selects a free port
+     * @param address the {@code host:port} at which this instance listens and other participants reach it; without a
+     *     host, the default address is used; port 0 selects a free port
      */
     public AssentBuilder threePhaseCommit(String address) {
+        return threePhaseCommit(address, "");
+    }
+
+    /**
+     * Enables {@linkplain #threePhaseCommit() three-phase commit} behind address translation, as in a container.
+     *
+     * @param address the {@code host:port} at which this instance listens, such as {@code 0.0.0.0:7300}
+     * @param advertisedAddress the {@code host:port} at which other participants reach it; empty if it is the same
+     */
+    public AssentBuilder threePhaseCommit(String address, String advertisedAddress) {
         this.peerAddress = address;
+        this.advertisedPeerAddress = advertisedAddress;
         return this;
     }
 
@@ -394,7 +416,7 @@ public final class AssentBuilder {
         checkResourceNames("allowSecondInstance", secondInstanceResources, problems);
         checkResourceNames("allowStatements", allowedStatements.keySet(), problems);
         problems.addAll(CodecRegistry.validate(codecs));
-        Optional<PeerNetwork.Config> peering = PeerNetwork.Config.of(peerAddress, terminationTimes, problems);
+        Optional<PeerNetwork.Config> peering = peering(addresses, problems);
         TransactionObserver guardedObserver = GuardedObserver.of(observer);
         return new RuntimeConfig(
                 service,
@@ -462,6 +484,18 @@ public final class AssentBuilder {
     private static void checkRange(String setting, Duration value, long minMillis, List<String> problems) {
         if (value.toMillis() < minMillis || value.compareTo(Duration.ofDays(1)) > 0) {
             problems.add(setting + " must be from " + minMillis + " ms to one day, not " + value + ".");
+        }
+    }
+
+    private Optional<PeerNetwork.Config> peering(List<String> addresses, List<String> problems) {
+        try {
+            return Optional.of(peerAddress)
+                    .filter(address -> !address.isEmpty())
+                    .map(address -> PeerAddress.parse(address, advertisedPeerAddress, addresses))
+                    .map(address -> new PeerNetwork.Config(address, tls, terminationTimes));
+        } catch (IllegalArgumentException e) {
+            problems.add("Invalid threePhaseCommit(…) setting: " + e.getMessage() + ".");
+            return Optional.empty();
         }
     }
 

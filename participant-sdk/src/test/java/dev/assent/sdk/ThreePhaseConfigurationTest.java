@@ -3,24 +3,20 @@ package dev.assent.sdk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.assent.protocol.threephase.TerminationTimeouts;
-import dev.assent.sdk.internal.threephase.PeerNetwork;
-import java.util.ArrayList;
+import dev.assent.sdk.internal.threephase.PeerAddress;
+import java.net.InetAddress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ThreePhaseConfigurationTest {
-    private final List<String> problems = new ArrayList<>();
-
-    /** The last two are wildcard addresses, which a peer would resolve to itself. */
+    /** A peer would resolve a wildcard address to itself. */
     @ParameterizedTest
-    @ValueSource(strings = {"stock", "stock:70000", "0.0.0.0:7300", "[::]:7300"})
-    void unreachablePeerAddressIsRejected(String address) {
-        assertThat(PeerNetwork.Config.of(address, TerminationTimeouts.DEFAULTS, problems))
-                .isEmpty();
-        assertThat(problems).singleElement().asString().contains("'" + address + "'");
+    @CsvSource({"stock,''", "stock:70000,''", "0.0.0.0:7300,''", "[::]:7300,''", "0.0.0.0:0,a:7300", ":7300,a"})
+    void unreachablePeerAddressIsRejected(String address, String advertised) {
+        assertThatThrownBy(() -> PeerAddress.parse(address, advertised, List.of("127.0.0.1:7101")))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     /** A crash would lose promises made to peers that may already have committed. */
@@ -41,10 +37,12 @@ class ThreePhaseConfigurationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"127.0.0.1:0", "[::1]:7300"})
-    void loopbackPeerAddressIsAccepted(String address) {
-        assertThat(PeerNetwork.Config.of(address, TerminationTimeouts.DEFAULTS, problems))
-                .isPresent();
-        assertThat(problems).isEmpty();
+    @CsvSource({"127.0.0.1:0,'',127.0.0.1", "[::1]:7300,'',::1", ":0,'',127.0.0.1", "0.0.0.0:7300,a:7300,0.0.0.0"})
+    void peerAddressIsGivenOrFoundFromTheRouteToTheCoordinators(String address, String advertised, String host)
+            throws Exception {
+        assertThat(PeerAddress.parse(address, advertised, List.of("127.0.0.1:7101"))
+                        .listen()
+                        .getAddress())
+                .isEqualTo(InetAddress.getByName(host));
     }
 }

@@ -6,6 +6,9 @@ import dev.assent.cli.CommandRunner;
 import dev.assent.cli.ExitCode;
 import dev.assent.cli.Terminal;
 import dev.assent.cli.node.CoordinatorCommands;
+import dev.assent.coordinator.config.Member;
+import dev.assent.coordinator.config.NodeConfig;
+import dev.assent.coordinator.config.NodeConfigLoader;
 import dev.assent.proto.tls.Pem;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -16,6 +19,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +63,18 @@ class CertCommandTest {
                         "spiffe://shop/node/*: {role: node}",
                         "spiffe://shop/service/orders: {role: service, serves: [orders-db, audit-db]}",
                         "spiffe://shop/user/admin: {role: admin}");
+    }
+
+    @Test
+    void initWritesValidNodeConfigurations() throws Exception {
+        cert(INIT);
+
+        NodeConfig config = NodeConfigLoader.load(root.resolve("node/n3/node.yaml"), Map.of());
+        assertThat(config.cluster().development()).isFalse();
+        assertThat(config.tls().orElseThrow().files().read().identity()).isEqualTo("spiffe://shop/node/n3");
+        assertThat(config.cluster().members())
+                .extracting(Member::clientAddress)
+                .containsExactly("a.example:7101", "10.0.0.2:7101", "10.0.0.2:7102");
     }
 
     /** TLS clients fall back to the common name if a certificate lists no hosts. */

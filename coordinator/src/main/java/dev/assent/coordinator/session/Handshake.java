@@ -83,7 +83,11 @@ sealed interface Handshake {
                     name(hello, instance),
                     resources(hello.getResourcesList()),
                     resources(hello.getSecondInstanceResourcesList()),
-                    peer(hello, ""));
+                    peer(
+                            hello,
+                            caller.identity().isAnonymous()
+                                    ? ""
+                                    : caller.identity().name()));
         } catch (IllegalArgumentException malformed) {
             return invalid(malformed.getMessage());
         }
@@ -125,11 +129,14 @@ sealed interface Handshake {
         // Only these resources are authorized. A key for any other would make the instance a peer of that resource.
         for (String resource : hello.getResourcesList()) {
             if (hello.containsTicketKeys(resource)) {
-                keys.put(new ResourceName(resource), new TicketKey(hello.getTicketKeysOrThrow(resource).toByteArray()));
+                keys.put(
+                        new ResourceName(resource),
+                        new TicketKey(hello.getTicketKeysOrThrow(resource).toByteArray()));
             }
         }
         String address = hello.getPeerAddress();
-        return new PeerDirectory.Peer(address.isEmpty() ? "" : AcceptorAddresses.checkedAddress(address), identity, keys);
+        return new PeerDirectory.Peer(
+                address.isEmpty() ? "" : AcceptorAddresses.checkedAddress(address), identity, keys);
     }
 
     private static Handshake invalid(@Nullable String problem) {

@@ -17,6 +17,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 public final class IdentityTrustManager extends X509ExtendedTrustManager {
     private final Supplier<X509ExtendedTrustManager> chains;
     private final PeerCheck check;
+    private final boolean checksHostName;
 
     /** Decides whether a peer with a valid chain is acceptable. */
     @FunctionalInterface
@@ -27,8 +28,18 @@ public final class IdentityTrustManager extends X509ExtendedTrustManager {
 
     /** @param chains returns the trust manager of the current authorities */
     public IdentityTrustManager(Supplier<X509ExtendedTrustManager> chains, PeerCheck check) {
+        this(chains, check, true);
+    }
+
+    private IdentityTrustManager(Supplier<X509ExtendedTrustManager> chains, PeerCheck check, boolean checksHostName) {
         this.chains = chains;
         this.check = check;
+        this.checksHostName = checksHostName;
+    }
+
+    /** Returns a trust manager for servers whose certificates name no host. The check alone must identify the server. */
+    public static IdentityTrustManager ignoringHostName(Supplier<X509ExtendedTrustManager> chains, PeerCheck check) {
+        return new IdentityTrustManager(chains, check, false);
     }
 
     @Override
@@ -62,13 +73,13 @@ public final class IdentityTrustManager extends X509ExtendedTrustManager {
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String kind, Socket socket) throws CertificateException {
-        chains.get().checkServerTrusted(chain, kind, socket);
+        chains.get().checkServerTrusted(chain, kind, checksHostName ? socket : null);
         check.check(List.of(chain));
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String kind, SSLEngine engine) throws CertificateException {
-        chains.get().checkServerTrusted(chain, kind, engine);
+        chains.get().checkServerTrusted(chain, kind, checksHostName ? engine : null);
         check.check(List.of(chain));
     }
 }

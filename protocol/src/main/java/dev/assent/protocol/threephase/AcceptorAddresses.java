@@ -26,8 +26,8 @@ public record AcceptorAddresses(SortedMap<ResourceName, Servers> byResource) {
     public static final int MAX_ADDRESS_LENGTH = 261;
 
     private static final Pattern ADDRESS = Pattern.compile("(?:\\[[^\\]\\s]+]|[^:\\[\\]\\s/]+):([0-9]{1,5})");
-    private static final Pattern IDENTITY = Pattern.compile("[!-~]{1,2048}");
-private static final int MAX_PORT = 65_535;
+    private static final Pattern IDENTITY = Pattern.compile("[!-~]{1,255}");
+    private static final int MAX_PORT = 65_535;
 
     /** No addresses are known. */
     public static final AcceptorAddresses UNKNOWN = new AcceptorAddresses(Collections.emptySortedMap());
@@ -80,7 +80,7 @@ private static final int MAX_PORT = 65_535;
             identities = List.copyOf(identities);
             if (identities.size() > MAX_ADDRESSES || !identities.stream().allMatch(IDENTITY.asMatchPredicate())) {
                 throw new IllegalArgumentException("a resource has at most " + MAX_ADDRESSES
-                        + " identities, each of at most 2,048 printable characters without spaces");
+                        + " identities, each of at most 255 printable characters without spaces");
             }
             addresses = List.copyOf(addresses);
             if (addresses.size() > MAX_ADDRESSES) {

@@ -33,12 +33,7 @@ import picocli.CommandLine.Option;
             "",
             "Exits with 0 only if the databases match the outcomes and no branch is in doubt."
         },
-        footer = {
-            "",
-            "Examples:",
-            "  ./assent demo --purchases 1000 --json",
-            "  ./assent demo --db mixed --protocol all"
-        })
+        footer = {"", "Examples:", "  ./assent demo --purchases 1000 --json", "  ./assent demo --db mixed --tls"})
 public final class DemoCommand extends Command {
     @Option(
             names = "--db",
@@ -56,7 +51,14 @@ public final class DemoCommand extends Command {
                     "The commit protocol. 3pc lets the services complete a purchase without a coordinator; tcc holds"
                             + " goods and money, then confirms or cancels; all uses each protocol in turn. Default:"
                             + " ${DEFAULT-VALUE}.")
-    private ProtocolMix protocols = ProtocolMix.TWO_PHASE_COMMIT;
+    private ProtocolMix protocols = ProtocolMix.ALL;
+
+    @Option(
+            names = "--tls",
+            description =
+                    "Run in production mode, with mutual TLS and generated certificates. The kills then hit no chosen"
+                            + " step.")
+    private boolean usesTls;
 
     @Option(
             names = "--purchases",
@@ -94,7 +96,7 @@ public final class DemoCommand extends Command {
         Path directory = keep == null ? TemporaryDirectory.create("assent-demo-") : emptyDirectory(keep);
         boolean passed = false;
         try (Progress progress = progress()) {
-            Demo.Plan plan = new Demo.Plan(databases, protocols, purchases, seed);
+            Demo.Plan plan = new Demo.Plan(databases, protocols, purchases, seed, usesTls);
             Demo.Run run = new Demo(directory, plan, progress).run();
             progress.close();
             print(DemoReport.json(run), DemoReport.text(run, terminal()));

@@ -28,6 +28,9 @@ import java.util.stream.IntStream;
  *
  * <p>A participant is killed after its vote, and the leader between a decision and phase two. With three-phase commit,
  * all nodes are killed instead of the leader, and restarted after the services have completed the open transactions.
+ *
+ * <p>With TLS, everything runs in production mode, which has no fault points. The demo then sends the same kills itself,
+ * while purchases are in flight.
  */
 public final class Demo {
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
@@ -57,8 +60,9 @@ public final class Demo {
      *
      * @param purchases the number of purchases
      * @param seed selects the purchases
+     * @param usesTls whether to run with mutual TLS, in production mode
      */
-    public record Plan(Databases databases, ProtocolMix protocols, int purchases, long seed) {
+    public record Plan(Databases databases, ProtocolMix protocols, int purchases, long seed, boolean usesTls) {
         private boolean losesAllNodes() {
             return protocols == ProtocolMix.THREE_PHASE_COMMIT;
         }
@@ -90,6 +94,7 @@ public final class Demo {
      */
     public record Run(
             Plan plan,
+            boolean isDevelopment,
             DemoResult result,
             Optional<Termination> termination,
             List<PurchaseOutcome> outcomes,
@@ -113,37 +118,42 @@ public final class Demo {
         List<String> peers = plan.protocols.used().contains(PurchaseProtocol.THREE_PHASE_COMMIT)
                 ? List.of("127.0.0.1:0")
                 : List.of();
-        try (ProcessCluster cluster =
-                        ProcessCluster.start(directory.resolve("cluster"), 3, 1, List.of(), List.of(leaderFault));
-                ShopProcesses services =
-                        new ShopProcesses(ShopProcess.class, directory, shopDatabases, cluster.addresses(), peers)) {
+        ShopSecurity security = ShopSecurity.create(plan.usesTls, directory);
+        List<String> nodeOptions = plan.usesTls ? List.of() : List.of(leaderFault);
+        try (ProcessCluster cluster = ProcessCluster.start(
+                        directory.resolve("cluster"), 3, 1, List.of(), nodeOptions, security.certificates());
+                ShopProcesses services = new ShopProcesses(
+                        ShopProcess.class, directory, shopDatabases, cluster.addresses(), service -> peers, security)) {
+            boolean isDevelopment = cluster.isDevelopment();
             progress.step("Starting orders, inventory and payments");
-            services.start("payments", List.of(PARTICIPANT_FAULT + plan.purchases / 8));
+            services.start("payments", plan.usesTls ? List.of() : List.of(PARTICIPANT_FAULT + plan.purchases / 8));
             services.start("orders", List.of());
             services.start("inventory", List.of());
             ShopProcesses.SERVICES.forEach(services::awaitReady);
-            List<PurchaseOutcome> outcomes = buyAndRecover(cluster, services);
+            List<PurchaseOutcome> outcomes = buyAndRecover(cluster, services, security);
             progress.step("Reading the databases");
             services.stop();
             Audit audit = Audit.of(shopDatabases, outcomes);
             double seconds = (System.nanoTime() - startNanos) / 1e9;
             DemoResult result = DemoResult.of(plan.protocols, outcomes, queriedAgain, faults, audit, seconds);
-            return new Run(plan, result, termination, outcomes, audit);
+            return new Run(plan, isDevelopment, result, termination, outcomes, audit);
         }
     }
 
-    private List<PurchaseOutcome> buyAndRecover(ProcessCluster cluster, ShopProcesses services) {
-        try (Assent assent = Assent.connect(cluster.addresses())) {
+    private List<PurchaseOutcome> buyAndRecover(ProcessCluster cluster, ShopProcesses services, ShopSecurity security) {
+        try (Assent assent = ShopSecurity.connect(cluster.addresses(), security.directory(ShopSecurity.CLIENT))) {
             Shop shop = new Shop(
                     assent, services.channel("orders"), services.channel("inventory"), services.channel("payments"));
             Buyers buyers = new Buyers(shop, plan.protocols, plan.purchases, plan.seed);
             buyers.start(BUYERS);
             while (!buyers.areDone()) {
                 showProgress(buyers.outcomes());
+                killWhenDue(cluster, services, buyers);
                 restartKilledProcesses(cluster, services);
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
             }
             Await.that("the planned faults have triggered", TIMEOUT, () -> {
+                killWhenDue(cluster, services, buyers);
                 restartKilledProcesses(cluster, services);
                 return faults.size() == 2;
             });
@@ -156,9 +166,20 @@ public final class Demo {
         }
     }
 
+    /** Replaces the fault points in production mode. */
+    private void killWhenDue(ProcessCluster cluster, ShopProcesses services, Buyers buyers) {
+        long committed = buyers.areDone() ? Long.MAX_VALUE : DemoResult.count(buyers.outcomes(), Verdict.COMMITTED);
+        if (plan.usesTls && faults.isEmpty() && committed >= plan.purchases / 8) {
+            services.process("payments").close();
+        } else if (plan.usesTls && faults.size() == 1 && committed >= plan.purchases / 4) {
+            services.awaitReady("payments");
+            cluster.kill(cluster.awaitLeader(0));
+        }
+    }
+
     private void restartKilledProcesses(ProcessCluster cluster, ShopProcesses services) {
         if (!services.process("payments").isAlive()) {
-            fault("payments killed after its vote, restarted");
+            fault("payments killed " + (plan.usesTls ? "under load" : "after its vote") + ", restarted");
             services.process("payments").close();
             services.start("payments", List.of());
         }
@@ -169,7 +190,7 @@ public final class Demo {
             termination = Optional.of(killAllNodesAndAwaitTermination(cluster, services));
             fault("all nodes killed, restarted after the services completed the prepared branches");
         } else {
-            fault("leader killed between decision and phase two, restarted");
+            fault("leader killed " + (plan.usesTls ? "under load" : "between decision and phase two") + ", restarted");
         }
         for (int node : deadNodes(cluster)) {
             cluster.process(node).close();

@@ -15,6 +15,7 @@ public final class DemoReport {
         DemoResult result = run.result();
         Table table = new Table("metric", ">value")
                 .row("databases", titles(run.plan().databases()))
+                .row("mode", run.isDevelopment() ? "development" : "production, TLS")
                 .row("purchases committed", result.committed());
         result.committedBy().forEach((protocol, times) -> table.row("  by " + protocol, times));
         table.row("purchases aborted", result.aborted())
@@ -64,6 +65,8 @@ public final class DemoReport {
         ObjectNode json = Json.object();
         json.put("databases", run.plan().databases().toString());
         json.put("protocol", run.plan().protocols().toString());
+        json.put("tls", run.plan().usesTls());
+        json.put("development", run.isDevelopment());
         json.put("committed", result.committed());
         ObjectNode committedBy = json.putObject("committedBy");
         result.committedBy().forEach((protocol, times) -> committedBy.put(protocol.toString(), times));

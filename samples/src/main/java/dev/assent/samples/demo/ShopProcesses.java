@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /** Runs the three services as processes. Each has its own database and keeps its port across restarts. */
 public final class ShopProcesses implements AutoCloseable {
@@ -25,7 +26,8 @@ public final class ShopProcesses implements AutoCloseable {
     private final Path directory;
     private final ShopDatabases databases;
     private final String coordinators;
-    private final List<String> extraArguments;
+    private final ShopSecurity security;
+    private final Function<String, List<String>> extraArguments;
     private final Map<String, Integer> ports = new LinkedHashMap<>();
     private final Map<String, ChildJvm> running = new LinkedHashMap<>();
     private final Map<String, ManagedChannel> channels = new LinkedHashMap<>();
@@ -34,14 +36,16 @@ public final class ShopProcesses implements AutoCloseable {
      * Allocates the ports without starting a service.
      *
      * @param mainClass a class that takes the arguments of {@link ShopProcess}
-     * @param extraArguments arguments to append to those that every service needs
+     * @param extraArguments returns the arguments to append for a service
      */
     public ShopProcesses(
             Class<?> mainClass,
             Path directory,
             ShopDatabases databases,
             String coordinators,
-            List<String> extraArguments) {
+            Function<String, List<String>> extraArguments,
+            ShopSecurity security) {
+        this.security = security;
         this.mainClass = mainClass;
         this.directory = directory;
         this.databases = databases;
@@ -61,12 +65,13 @@ public final class ShopProcesses implements AutoCloseable {
     public void start(String service, List<String> jvmOptions) {
         List<String> options = new ArrayList<>(List.of("-Xmx256m"));
         options.addAll(jvmOptions);
+        options.addAll(security.jvmOptions(service));
         List<String> arguments = new ArrayList<>(List.of(
                 service,
                 Integer.toString(port(service)),
                 coordinators,
                 databases.addressFile(service).toString()));
-        arguments.addAll(extraArguments);
+        arguments.addAll(extraArguments.apply(service));
         running.put(
                 service,
                 ChildJvm.start(service, directory.resolve(service + ".log"), options, mainClass.getName(), arguments));

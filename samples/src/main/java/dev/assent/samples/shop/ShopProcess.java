@@ -14,12 +14,16 @@ import javax.sql.DataSource;
 /**
  * Runs one shop service as a process, and prints {@code READY} when the service accepts calls.
  *
- * <p>Arguments: {@code <orders|inventory|payments> <port> <coordinators> <database address file> [<host:port>]}. The
- * optional last argument is the 3PC peer address.
+ * <p>Arguments: {@code <orders|inventory|payments> <port> <coordinators> <database address file> [<host:port> [<host:port>]]}.
+ * The optional arguments are the 3PC peer address and its advertised form. If the system property {@value #CERTIFICATES}
+ * names a certificate directory, the service uses TLS and runs in production mode.
  *
  * <p>All Assent setup is in {@link #serve}: the resource, its data source and the interceptor.
  */
 public final class ShopProcess {
+    /** The system property that names the certificate directory of a process. */
+    public static final String CERTIFICATES = "shop.certificates";
+
     private ShopProcess() {}
 
     public static void main(String[] arguments) throws Exception {
@@ -52,10 +56,15 @@ public final class ShopProcess {
         AssentBuilder builder = Assent.builder(service)
                 .coordinators(arguments[2])
                 .instanceName(service + "-1")
-                .development(true)
                 .resource(resource, pool);
+        String certificates = System.getProperty(CERTIFICATES);
+        if (certificates == null) {
+            builder.development(true);
+        } else {
+            builder.tls(Path.of(certificates));
+        }
         if (arguments.length > 4) {
-            builder.threePhaseCommit(arguments[4]);
+            builder.threePhaseCommit(arguments[4], arguments.length > 5 ? arguments[5] : "");
         }
         Assent assent = builder.start();
         Server server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", port))

@@ -10,6 +10,7 @@ import dev.assent.coordinator.admin.client.ClusterInitializer;
 import dev.assent.coordinator.config.ClusterSettings;
 import dev.assent.coordinator.config.Member;
 import dev.assent.coordinator.config.NodeConfig;
+import dev.assent.coordinator.config.TlsSettings;
 import dev.assent.coordinator.observe.ShardMetrics;
 import dev.assent.fixtures.Ports;
 import dev.assent.proto.v1.CoordinatorServiceGrpc;
@@ -22,6 +23,7 @@ import dev.assent.proto.v1.TransactionView;
 import dev.assent.protocol.coordinator.NodeId;
 import dev.assent.protocol.fault.FaultPoint;
 import dev.assent.sdk.Assent;
+import dev.assent.sdk.AssentBuilder;
 import dev.assent.sdk.internal.fault.FaultHookRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,14 +54,22 @@ public final class LocalCluster implements Cluster {
 
     private final int shards;
     private final UnaryOperator<NodeConfig> customizer;
-    private final AdminChannels channels = new AdminChannels(Duration.ofSeconds(10));
+    private final Optional<ClusterCertificates> tls;
+    private final AdminChannels channels;
     private final ClusterFaults faults = new ClusterFaults();
     private final List<LocalNode> nodes;
     private final List<String> failures = new CopyOnWriteArrayList<>();
     private volatile Optional<ClusterId> id = Optional.empty();
     private @Nullable Assent queryClient;
 
-    private LocalCluster(Path directory, int nodeCount, int shards, UnaryOperator<NodeConfig> customizer) {
+    private LocalCluster(
+            Path directory,
+            int nodeCount,
+            int shards,
+            UnaryOperator<NodeConfig> customizer,
+            Optional<ClusterCertificates> tls) {
+        this.tls = tls;
+        this.channels = ClusterCertificates.channels(tls, Duration.ofSeconds(10));
         this.directory = directory;
         this.network = new TestNetwork();
         this.boundPorts = Ports.free(2 * nodeCount);
@@ -90,9 +100,20 @@ public final class LocalCluster implements Cluster {
      * @param customizer adjusts each node's configuration
      */
     public static LocalCluster start(Path directory, int nodes, int shards, UnaryOperator<NodeConfig> customizer) {
-        LocalCluster cluster = new LocalCluster(directory, nodes, shards, customizer);
+        return start(new LocalCluster(directory, nodes, shards, customizer, Optional.empty()));
+    }
+
+    /**
+     * Starts a cluster with one shard that requires mutual TLS and authorizes every request. Faults can be injected as
+     * usual, but {@code cutOff} and {@code pause} are not supported, because the network cannot identify encrypted callers.
+     */
+    public static LocalCluster start(Path directory, int nodes, ClusterCertificates certificates) {
+        return start(new LocalCluster(directory, nodes, 1, UnaryOperator.identity(), Optional.of(certificates)));
+    }
+
+    private static LocalCluster start(LocalCluster cluster) {
         try {
-            for (int i = 0; i < nodes; i++) {
+            for (int i = 0; i < cluster.size(); i++) {
                 cluster.startNode(i);
             }
             cluster.initialize();
@@ -105,7 +126,7 @@ public final class LocalCluster implements Cluster {
     }
 
     private void initialize() {
-        try (AdminChannels initChannels = new AdminChannels(Duration.ofSeconds(20))) {
+        try (AdminChannels initChannels = ClusterCertificates.channels(tls, Duration.ofSeconds(20))) {
             ClusterPlan plan = new ClusterPlan("test", shards, members);
             id = Optional.of(new ClusterInitializer(initChannels::admin)
                     .run(plan, step -> {})
@@ -130,6 +151,10 @@ public final class LocalCluster implements Cluster {
     public NodeConfig config(int node) {
         NodeId id = members.get(node).id();
         NodeConfig config = NodeConfig.development("test", id, members, directory.resolve(id.value()));
+        if (tls.isPresent()) {
+            config = config.with(new TlsSettings(
+                    tls.get().node(id.value()), tls.get().store().accessFile()));
+        }
         return customizer.apply(config.with(new ClusterSettings("test", shards, members, true))
                 .listeningAt(boundPorts.get(2 * node), boundPorts.get(2 * node + 1)));
     }
@@ -146,12 +171,20 @@ public final class LocalCluster implements Cluster {
 
     @Override
     public Outage cutOff(int node) {
-        return network.cutOff(name(node));
+        return plaintextNetwork().cutOff(name(node));
     }
 
     @Override
     public Outage cutOff(String service) {
-        return network.cutOffCaller(service);
+        return plaintextNetwork().cutOffCaller(service);
+    }
+
+    private TestNetwork plaintextNetwork() {
+        if (tls.isPresent()) {
+            throw new IllegalStateException(
+                    "Cannot cut connections of a cluster with TLS. Start it without certificates.");
+        }
+        return network;
     }
 
     /**
@@ -189,7 +222,9 @@ public final class LocalCluster implements Cluster {
     /** Returns an SDK instance without resources, for querying outcomes. The instance is closed with the cluster. */
     public synchronized Assent queryClient() {
         if (queryClient == null) {
-            queryClient = Assent.connect(addresses());
+            AssentBuilder builder = Assent.builder("initiator").coordinators(addresses());
+            tls.map(ClusterCertificates::client).ifPresent(builder::tls);
+            queryClient = builder.start();
         }
         return queryClient;
     }

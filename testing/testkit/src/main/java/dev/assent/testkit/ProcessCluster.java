@@ -10,6 +10,7 @@ import dev.assent.coordinator.admin.client.AdminClient;
 import dev.assent.coordinator.admin.client.ClusterInitializer;
 import dev.assent.coordinator.config.Member;
 import dev.assent.fixtures.Ports;
+import dev.assent.proto.tls.TlsFiles;
 import dev.assent.proto.v1.CoordinatorServiceGrpc;
 import dev.assent.proto.v1.ListTransactionsRequest;
 import dev.assent.proto.v1.ListTransactionsResponse;
@@ -45,14 +46,22 @@ public final class ProcessCluster implements Cluster {
     private final int shards;
     private final List<String> settings;
     private final Map<Integer, ChildJvm> running = new TreeMap<>();
-    private final AdminChannels channels = new AdminChannels(Duration.ofSeconds(5));
+    private final Optional<ClusterCertificates> tls;
+    private final AdminChannels channels;
     private final Optional<TestNetwork> network;
     /** The ports that the nodes bind: a client port, a Raft port and an HTTP port for each node. */
     private final List<Integer> boundPorts = new ArrayList<>();
 
     private Optional<ClusterId> id = Optional.empty();
 
-    private ProcessCluster(Path directory, int shards, List<String> settings, Optional<TestNetwork> network) {
+    private ProcessCluster(
+            Path directory,
+            int shards,
+            List<String> settings,
+            Optional<TestNetwork> network,
+            Optional<ClusterCertificates> tls) {
+        this.tls = tls;
+        this.channels = ClusterCertificates.channels(tls, Duration.ofSeconds(5));
         this.directory = directory;
         this.shards = shards;
         this.settings = settings;
@@ -64,7 +73,8 @@ public final class ProcessCluster implements Cluster {
      * and services can be cut off.
      */
     public static ProcessCluster start(Path directory, int nodes, int shards) {
-        ProcessCluster cluster = new ProcessCluster(directory, shards, List.of(), Optional.of(new TestNetwork()));
+        ProcessCluster cluster =
+                new ProcessCluster(directory, shards, List.of(), Optional.of(new TestNetwork()), Optional.empty());
         cluster.start(nodes, List.of());
         return cluster;
     }
@@ -80,7 +90,22 @@ public final class ProcessCluster implements Cluster {
      */
     public static ProcessCluster start(
             Path directory, int nodes, int shards, List<String> settings, List<String> nodeOptions) {
-        ProcessCluster cluster = new ProcessCluster(directory, shards, List.copyOf(settings), Optional.empty());
+        return start(directory, nodes, shards, settings, nodeOptions, Optional.empty());
+    }
+
+    /**
+     * Starts a cluster like {@link #start(Path, int, int, List, List)}, optionally with mutual TLS.
+     *
+     * @param tls the certificates; if present, the nodes run in production mode unless a line sets {@code development}
+     */
+    public static ProcessCluster start(
+            Path directory,
+            int nodes,
+            int shards,
+            List<String> settings,
+            List<String> nodeOptions,
+            Optional<ClusterCertificates> tls) {
+        ProcessCluster cluster = new ProcessCluster(directory, shards, List.copyOf(settings), Optional.empty(), tls);
         cluster.start(nodes, nodeOptions);
         return cluster;
     }
@@ -91,10 +116,16 @@ public final class ProcessCluster implements Cluster {
      * @param network the network, which is closed with the cluster
      * @param settings YAML lines to add to each node's configuration
      * @param nodeOptions JVM options for every node
+     * @param tls the certificates; if present, the nodes run in production mode, and the network must identify callers
+     *     by their ports
      */
     public static ProcessCluster startIn(
-            TestNetwork network, Path directory, List<String> settings, List<String> nodeOptions) {
-        ProcessCluster cluster = new ProcessCluster(directory, 1, List.copyOf(settings), Optional.of(network));
+            TestNetwork network,
+            Path directory,
+            List<String> settings,
+            List<String> nodeOptions,
+            Optional<ClusterCertificates> tls) {
+        ProcessCluster cluster = new ProcessCluster(directory, 1, List.copyOf(settings), Optional.of(network), tls);
         cluster.start(3, nodeOptions);
         return cluster;
     }
@@ -181,7 +212,8 @@ public final class ProcessCluster implements Cluster {
 
     private String yaml(int node) {
         boolean setsDevelopment = settings.stream().anyMatch(line -> line.startsWith("development:"));
-        StringBuilder yaml = new StringBuilder(setsDevelopment ? "insecure: true\n" : "development: true\n");
+        StringBuilder yaml = new StringBuilder(tls.map(it -> tlsSection(it, node))
+                .orElse(setsDevelopment ? "insecure: true\n" : "development: true\n"));
         yaml.append("cluster:\n  name: test\n  shards: ").append(shards).append('\n');
         yaml.append("  members:\n");
         for (Member member : members) {
@@ -198,10 +230,21 @@ public final class ProcessCluster implements Cluster {
         return yaml.toString();
     }
 
+    private String tlsSection(ClusterCertificates certificates, int node) {
+        TlsFiles files = certificates.node(id(node).value());
+        return "tls:\n  certificate: '" + files.certificate() + "'\n  key: '" + files.key() + "'\n  authorities: '"
+                + files.authorities() + "'\n  access: '" + certificates.store().accessFile() + "'\n";
+    }
+
+    /** Returns whether the first node reports that it runs in development mode. */
+    public boolean isDevelopment() {
+        return client(members.get(0)).node().development();
+    }
+
     private void initialize() {
         members.forEach(member -> Await.that(member.id() + " responds", START_TIMEOUT, () -> isUp(member)));
         // Initialization syncs files to disk, so it needs a longer timeout than queries on a busy machine.
-        try (AdminChannels initChannels = new AdminChannels(Duration.ofSeconds(60))) {
+        try (AdminChannels initChannels = ClusterCertificates.channels(tls, Duration.ofSeconds(60))) {
             ClusterPlan plan = new ClusterPlan("test", shards, members);
             id = Optional.of(new ClusterInitializer(initChannels::admin)
                     .run(plan, step -> {})

@@ -111,6 +111,11 @@ public final class TestNetwork implements AutoCloseable {
         return begin(endpoint, ANY, true, byteCount -> TimeUnit.MILLISECONDS.toNanos(delayMillis));
     }
 
+    /** Delays the traffic from one endpoint to another by at least the given time. */
+    public Outage slow(String from, String to, long delayMillis) {
+        return begin(from, to, false, byteCount -> TimeUnit.MILLISECONDS.toNanos(delayMillis));
+    }
+
     /** Limits the bandwidth of each of the endpoint's connections, in each direction. */
     public Outage throttle(String endpoint, long bytesPerSecond) {
         return begin(endpoint, ANY, true, byteCount -> TimeUnit.SECONDS.toNanos(byteCount) / bytesPerSecond);

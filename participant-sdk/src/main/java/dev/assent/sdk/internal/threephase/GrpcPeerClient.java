@@ -26,12 +26,20 @@ public final class GrpcPeerClient implements PeerClient, AutoCloseable {
     private static final int MAX_CALLS = 2_048;
 
     private final Semaphore permits = new Semaphore(MAX_CALLS);
-    private final Map<String, ManagedChannel> channels = new LinkedHashMap<>(16, 0.75f, true);
+    private final PeerTransport transport;
+    private final Map<Route, ManagedChannel> channels = new LinkedHashMap<>(16, 0.75f, true);
     private boolean isClosed;
+
+    /** A channel's key. A server that was verified for one resource must not answer for another. */
+    private record Route(String address, List<String> identities) {}
+
+    public GrpcPeerClient(PeerTransport transport) {
+        this.transport = transport;
+    }
 
     @Override
     public CompletableFuture<List<AcceptorAnswer>> ask(PeerRequest question, Target target, Duration timeout) {
-List<String> addresses = target.addresses();
+        List<String> addresses = target.addresses();
         CompletableFuture<List<AcceptorAnswer>> answered = new CompletableFuture<>();
         if (!permits.tryAcquire()) {
             answered.completeExceptionally(new IllegalStateException("too many peer requests are in flight"));
@@ -40,7 +48,8 @@ List<String> addresses = target.addresses();
         // Split the timeout, so that an unresponsive address leaves time for the others.
         long millis = Math.max(1, timeout.toMillis() / Math.max(1, addresses.size()));
         askNext(
-                new PendingRequest(PeerMessageCodec.write(question), addresses.iterator(), millis, answered),
+                new PendingRequest(
+                        PeerMessageCodec.write(question), addresses.iterator(), target.identities(), millis, answered),
                 new IllegalStateException("no peer address is known"));
         return answered.whenComplete((answers, failure) -> permits.release());
     }
@@ -54,6 +63,7 @@ List<String> addresses = target.addresses();
     private record PendingRequest(
             AskRequest request,
             Iterator<String> addresses,
+            List<String> identities,
             long millis,
             CompletableFuture<List<AcceptorAnswer>> answered) {}
 
@@ -68,7 +78,7 @@ List<String> addresses = target.addresses();
             return;
         }
         try {
-            PeerServiceGrpc.newStub(channel(pending.addresses().next()))
+            PeerServiceGrpc.newStub(channel(new Route(pending.addresses().next(), pending.identities())))
                     .withDeadlineAfter(pending.millis(), TimeUnit.MILLISECONDS)
                     .ask(pending.request(), new StreamObserver<>() {
                         @Override
@@ -92,11 +102,11 @@ List<String> addresses = target.addresses();
         }
     }
 
-    private synchronized ManagedChannel channel(String address) {
+    private synchronized ManagedChannel channel(Route route) {
         if (isClosed) {
             throw new IllegalStateException("the process is shutting down");
         }
-        ManagedChannel channel = channels.computeIfAbsent(address, PeerTransport::dial);
+        ManagedChannel channel = channels.computeIfAbsent(route, it -> transport.dial(it.address(), it.identities()));
         // Otherwise gRPC fails every call until it reconnects, with a backoff of up to two minutes. A branch would stay
         // in doubt for that long after the network has recovered.
         if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {

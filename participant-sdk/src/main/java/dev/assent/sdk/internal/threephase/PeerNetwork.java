@@ -1,83 +1,61 @@
 package dev.assent.sdk.internal.threephase;
 
-import dev.assent.api.ClusterId;
 import dev.assent.api.InstanceId;
+import dev.assent.proto.tls.TlsSource;
 import dev.assent.protocol.branch.BranchRef;
 import dev.assent.protocol.branch.BranchSettings;
 import dev.assent.protocol.rpc.Command;
 import dev.assent.protocol.threephase.AcceptorAnswer;
 import dev.assent.protocol.threephase.LocalBranchStatus;
 import dev.assent.protocol.threephase.TerminationTimeouts;
-import dev.assent.protocol.threephase.TicketKey;
 import dev.assent.sdk.internal.branch.BranchDriver;
 import dev.assent.sdk.internal.concurrent.CoreDriver.Clocks;
 import dev.assent.sdk.internal.fault.FaultHook;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The server and client channels that connect this instance to other participants for three-phase commit. Thread-safe.
  */
 public final class PeerNetwork implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerNetwork.class);
+
     private final TerminationTimeouts times;
     private final FaultHook faults;
-    private final PeerServer server;
+    private final PeerTransport transport;
+    private final String address;
     private final GrpcPeerClient channels;
     // Null until the cluster is known. A peer whose request arrives earlier retries it.
     private volatile @Nullable AcceptorDriver acceptors;
 
-    /**
-     * The listen address and the timeouts of the termination protocol.
-     *
-     * @param address the listen address; port 0 selects a free port
-     */
-    public record Config(InetSocketAddress address, TerminationTimeouts times) {
-        private static final Pattern ADDRESS = Pattern.compile("(?:\\[([^\\]\\s]+)]|([^:\\[\\]\\s/]+)):([0-9]{1,5})");
-        private static final int MAX_PORT = 65_535;
-
-        /**
-         * Parses a listen address. Returns empty if the address is not set, or if it is invalid, which adds a problem
-         * to the list.
-         */
-        public static Optional<Config> of(String address, TerminationTimeouts times, List<String> problems) {
-            if (address.isEmpty()) {
-                return Optional.empty();
-            }
-            Matcher form = ADDRESS.matcher(address);
-            int port = form.matches() ? Integer.parseInt(form.group(3)) : -1;
-            if (port < 0 || port > MAX_PORT) {
-                problems.add("threePhaseCommit(…) requires <host>:<port> with a port from 0 to " + MAX_PORT + ", not '"
-                        + address + "'.");
-                return Optional.empty();
-            }
-            String host = form.group(1) != null ? form.group(1) : form.group(2);
-            InetSocketAddress at = new InetSocketAddress(host, port);
-            if (at.getAddress() != null && at.getAddress().isAnyLocalAddress()) {
-                problems.add(
-                        "threePhaseCommit(…) requires an address that other machines can connect to, not the wildcard"
-                                + " address '"
-                                + address + "'.");
-                return Optional.empty();
-            }
-            return Optional.of(new Config(at, times));
-        }
-    }
+    /** The address, the certificate if there is one, and the timeouts of the termination protocol. */
+    public record Config(PeerAddress address, Optional<TlsSource> tls, TerminationTimeouts times) {}
 
     private PeerNetwork(Config config, FaultHook faults) throws IOException {
         this.times = config.times();
         this.faults = faults;
-        this.channels = new GrpcPeerClient();
+        this.transport = new PeerTransport(config.tls());
+        this.channels = new GrpcPeerClient(transport);
         Duration longest = Duration.ofNanos(times.ballotTimeoutNanos(Integer.MAX_VALUE));
-        this.server = PeerServer.open(
-                config.address(), new PeerService(new PeerFaultHooks(faults).inbound(this::onPeerRequest), longest));
+        PeerService service = new PeerService(new PeerFaultHooks(faults).inbound(this::onPeerRequest), longest);
+        try {
+            this.address =
+                    config.address().advertised(transport.serve(config.address().listen(), service));
+        } catch (IOException e) {
+            transport.close();
+            throw e;
+        }
+        LOG.info(
+                "Listening for 3PC peers: address={}, tls={}",
+                address,
+                config.tls().isPresent());
     }
 
     /**
@@ -91,19 +69,24 @@ public final class PeerNetwork implements AutoCloseable {
         try {
             return Optional.of(new PeerNetwork(config.get(), faults));
         } catch (IOException e) {
-            problems.add("Could not bind the 3PC peer address " + config.get().address() + ": " + e.getMessage() + ".");
+            problems.add("Could not bind the 3PC peer address "
+                    + config.get().address().listen() + ": " + e.getMessage() + ".");
             return Optional.empty();
         }
     }
 
     /** Returns the {@code host:port} that is advertised to other participants. */
     public String address() {
-        return server.address();
+        return address;
     }
 
     /** Creates the acceptor driver and starts passing peer requests to it. Called once the cluster is known. */
     public AcceptorDriver join(
-            PeerAuthorization admission, InstanceId instance, ThreePhaseBranches joined, BranchDriver branches, Clocks clocks) {
+            PeerAuthorization admission,
+            InstanceId instance,
+            ThreePhaseBranches joined,
+            BranchDriver branches,
+            Clocks clocks) {
         AcceptorDriver.Config setting = new AcceptorDriver.Config(
                 instance,
                 admission,
@@ -126,7 +109,7 @@ public final class PeerNetwork implements AutoCloseable {
 
     @Override
     public void close() {
-        server.close();
+        transport.close();
         channels.close();
     }
 

@@ -39,7 +39,7 @@ public final class PeerService extends PeerServiceGrpc.PeerServiceImplBase {
     public void ask(AskRequest request, StreamObserver<AskResponse> response) {
         PeerRequest question;
         try {
-            question = PeerMessageCodec.read(request, PeerServer.CALLER.get());
+            question = PeerMessageCodec.read(request, PeerGate.CALLER.get());
         } catch (IllegalArgumentException e) {
             response.onError(
                     Status.INVALID_ARGUMENT.withDescription(e.getMessage()).asRuntimeException());

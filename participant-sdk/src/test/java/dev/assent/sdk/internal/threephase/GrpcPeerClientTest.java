@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,24 +28,38 @@ class GrpcPeerClientTest {
     private static final List<AcceptorAnswer> ANSWERS = List.of(new AcceptorAnswer.RefusedToJoin());
     private static final PeerRequest REQUEST = PeerRequestFixtures.fromStock(new AcceptorInput.Inquire(3));
 
-    private final GrpcPeerClient channels = new GrpcPeerClient();
-    private PeerServer server;
+    private PeerTransport transport;
+    private GrpcPeerClient channels;
+    private String responding;
 
     @BeforeEach
     void open() throws IOException {
-        server = PeerServer.open(
-                new InetSocketAddress("127.0.0.1", 0),
-                new PeerService(question -> CompletableFuture.completedFuture(ANSWERS), TIMEOUT));
+        transport = new PeerTransport(Optional.empty());
+        channels = new GrpcPeerClient(transport);
+        responding = "127.0.0.1:"
+                + transport.serve(
+                        new InetSocketAddress("127.0.0.1", 0),
+                        new PeerService(question -> CompletableFuture.completedFuture(ANSWERS), TIMEOUT));
     }
 
     @AfterEach
     void close() {
         channels.close();
-        server.close();
+        transport.close();
+    }
+
+    // Otherwise a process that restarts without its certificate believes any server about its in-doubt branches.
+    @Test
+    void peerWithAnIdentityIsNeverAskedWithoutTls() {
+        PeerClient.Target target = new PeerClient.Target(List.of(responding), List.of("spiffe://shop/service/stock"));
+        assertThat(channels.ask(REQUEST, target, TIMEOUT))
+                .failsWithin(TIMEOUT)
+                .withThrowableThat()
+                .withCauseInstanceOf(IllegalArgumentException.class);
     }
 
     private List<AcceptorAnswer> ask(String first) throws Exception {
-        return channels.ask(REQUEST, new PeerClient.Target(List.of(first, server.address()), List.of()), TIMEOUT)
+        return channels.ask(REQUEST, new PeerClient.Target(List.of(first, responding), List.of()), TIMEOUT)
                 .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -90,7 +105,7 @@ class GrpcPeerClientTest {
     @Test
     void ipv4Ipv6AndHostNameAddressesAreDialed() {
         for (String address : List.of("[::1]:7300", "10.0.0.7:7300", "stock-1.example.org:7300")) {
-            ManagedChannel channel = PeerTransport.dial(address);
+            ManagedChannel channel = transport.dial(address, List.of());
             assertThat(channel.authority()).isEqualTo(address);
             channel.shutdownNow();
         }

@@ -98,6 +98,9 @@ public final class BenchCommand extends Command {
             description = "Number of Raft groups, 1 to 64. Default: ${DEFAULT-VALUE}.")
     private int shards = 1;
 
+    @Option(names = "--tls", description = "Use mutual TLS and authorization, with generated certificates.")
+    private boolean usesTls;
+
     @Option(
             names = "--flight-recordings",
             paramLabel = "DIR",
@@ -117,9 +120,10 @@ public final class BenchCommand extends Command {
         }
         Path directory = TemporaryDirectory.create("assent-bench-");
         try (Progress progress = progress()) {
-            LoadResult result = new LoadRun(plan, shards, directory, Optional.ofNullable(recordings), progress).run();
+            LoadResult result =
+                    new LoadRun(plan, shards, usesTls, directory, Optional.ofNullable(recordings), progress).run();
             progress.close();
-            print(LoadReport.json(result), LoadReport.text(result, terminal()));
+            print(LoadReport.json(result).put("tls", usesTls), LoadReport.text(result, terminal()));
             return result.passed() ? ExitCode.OK : ExitCode.FAILED;
         } finally {
             TemporaryDirectory.delete(directory);

@@ -1,11 +1,13 @@
 package dev.assent.benchmarks.load;
 
 import dev.assent.benchmarks.client.ClientProcess;
+import dev.assent.benchmarks.client.Load;
 import dev.assent.benchmarks.client.LoadPlan;
 import dev.assent.benchmarks.client.Measurement;
 import dev.assent.cli.Progress;
 import dev.assent.coordinator.admin.NodeCounts;
 import dev.assent.testkit.ChildJvm;
+import dev.assent.testkit.ClusterCertificates;
 import dev.assent.testkit.ProcessCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +27,7 @@ public final class LoadRun {
 
     private final LoadPlan plan;
     private final int shards;
+    private final boolean usesTls;
     private final Path directory;
     private final Optional<Path> recordings;
     private final Progress progress;
@@ -32,12 +35,15 @@ public final class LoadRun {
     /**
      * Prepares a run.
      *
+     * @param usesTls whether all connections use mutual TLS, and the nodes authorize every request
      * @param directory the directory for the nodes' data and the output of all processes
      * @param recordings the directory for a flight recording of each process, if any; recording distorts the results
      */
-    public LoadRun(LoadPlan plan, int shards, Path directory, Optional<Path> recordings, Progress progress) {
+    public LoadRun(
+            LoadPlan plan, int shards, boolean usesTls, Path directory, Optional<Path> recordings, Progress progress) {
         this.plan = plan;
         this.shards = shards;
+        this.usesTls = usesTls;
         this.directory = directory;
         this.recordings = recordings;
         this.progress = progress;
@@ -50,10 +56,15 @@ public final class LoadRun {
      */
     public LoadResult run() {
         progress.step("Starting three coordinator nodes");
+        Optional<ClusterCertificates> tls =
+                usesTls ? Optional.of(new ClusterCertificates(directory.resolve("certs"))) : Optional.empty();
+        List<String> clientOptions = new ArrayList<>(JvmOptions.of(this));
+        tls.map(it -> it.issueService("bench", Load.resources(plan).toArray(String[]::new)))
+                .ifPresent(certificate -> clientOptions.add("-D" + Load.CERTIFICATES + "=" + certificate));
         try (ProcessCluster cluster = ProcessCluster.start(
-                directory.resolve("cluster"), NODES, shards, List.of("development: false"), JvmOptions.of(this))) {
+                directory.resolve("cluster"), NODES, shards, List.of("development: false"), JvmOptions.of(this), tls)) {
             progress.step("Starting the client");
-            try (ChildJvm client = startClient(cluster)) {
+            try (ChildJvm client = startClient(cluster, clientOptions)) {
                 LoadResult result = measure(cluster, client);
                 if (recordings.isPresent()) {
                     client.awaitExit(START_TIMEOUT);
@@ -65,7 +76,7 @@ public final class LoadRun {
         }
     }
 
-    private ChildJvm startClient(ProcessCluster cluster) {
+    private ChildJvm startClient(ProcessCluster cluster, List<String> options) {
         List<String> arguments = new ArrayList<>();
         arguments.add(cluster.addresses());
         arguments.add(IntStream.range(0, NODES)
@@ -73,11 +84,7 @@ public final class LoadRun {
                 .collect(Collectors.joining(",")));
         arguments.addAll(plan.arguments());
         return ChildJvm.start(
-                "client",
-                directory.resolve("client.log"),
-                JvmOptions.of(this),
-                ClientProcess.class.getName(),
-                arguments);
+                "client", directory.resolve("client.log"), options, ClientProcess.class.getName(), arguments);
     }
 
     private LoadResult measure(ProcessCluster cluster, ChildJvm client) {

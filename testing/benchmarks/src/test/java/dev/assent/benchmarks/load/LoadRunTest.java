@@ -20,8 +20,14 @@ class LoadRunTest {
     void measuresTransactionsCpuAndLog(Callers callers, @TempDir Path directory) {
         LoadPlan plan = new LoadPlan(callers, 4, 2, callers == LoadPlan.Callers.ASYNC, ReturnAfter.ALL_BRANCHES, 0, 2);
 
-        LoadResult result =
-                new LoadRun(plan, 1, directory, Optional.empty(), new Progress(Terminal.ofProcess(), true)).run();
+        LoadResult result = new LoadRun(
+                        plan,
+                        1,
+                        callers == LoadPlan.Callers.ASYNC,
+                        directory,
+                        Optional.empty(),
+                        new Progress(Terminal.ofProcess(), true))
+                .run();
 
         assertThat(result.measured().failed())
                 .as(result.measured().firstFailure())

@@ -34,7 +34,8 @@ import picocli.CommandLine.Option;
             "",
             "Exits with 0 only if all checks pass."
         },
-        footer = {"", "Examples:", "  ./assent chaos --seconds 60", "  ./assent chaos --db mixed --seed 7 --json"})
+        footer = {"", "Examples:", "  ./assent chaos --seconds 60", "  ./assent chaos --tls --db mixed --seed 7 --json"
+        })
 public final class ChaosCommand extends Command {
     @Option(
             names = "--db",
@@ -62,6 +63,13 @@ public final class ChaosCommand extends Command {
             description =
                     "Seed for the faults and the load; their timing is not reproducible. Default: ${DEFAULT-VALUE}.")
     private long seed = 1;
+
+    @Option(
+            names = "--tls",
+            description =
+                    "Run in production mode, with mutual TLS and generated certificates. Omits the full disk, which"
+                            + " needs a fault point.")
+    private boolean usesTls;
 
     @Option(
             names = "--floor",
@@ -104,7 +112,8 @@ public final class ChaosCommand extends Command {
         Path directory = keep == null ? TemporaryDirectory.create("assent-chaos-") : emptyDirectory(keep);
         try (Progress progress = progress()) {
             ChaosLimits limits = new ChaosLimits(floor, takeoverMillis);
-            ChaosRun.Plan plan = new ChaosRun.Plan(databases, Duration.ofSeconds(seconds), callers, seed, limits);
+            ChaosRun.Plan plan =
+                    new ChaosRun.Plan(databases, Duration.ofSeconds(seconds), callers, seed, limits, usesTls);
             ChaosResult result = new ChaosRun(directory, plan, progress).run();
             progress.close();
             print(ChaosReport.json(result), ChaosReport.text(result, terminal()));

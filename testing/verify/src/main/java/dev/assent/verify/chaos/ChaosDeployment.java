@@ -2,8 +2,11 @@ package dev.assent.verify.chaos;
 
 import dev.assent.cli.Json;
 import dev.assent.databases.DatabaseServer;
+import dev.assent.fixtures.Ports;
 import dev.assent.samples.demo.ShopDatabases;
 import dev.assent.samples.demo.ShopProcesses;
+import dev.assent.samples.demo.ShopSecurity;
+import dev.assent.sdk.Assent;
 import dev.assent.testkit.Await;
 import dev.assent.testkit.ChildJvm;
 import dev.assent.testkit.ProcessCluster;
@@ -22,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -37,9 +41,6 @@ final class ChaosDeployment implements AutoCloseable {
     /** The outcome of the first transaction is queried after the last transaction has finished. */
     private static final List<String> SETTINGS = List.of("outcomes:", "  outcome-retention: 25h");
 
-    /** The ledgers' 3PC peer address, with an ephemeral port. */
-    private static final String PEERS = "127.0.0.1:0";
-
     private static final String UNREACHABLE = "does not respond";
 
     private final Path directory;
@@ -48,6 +49,7 @@ final class ChaosDeployment implements AutoCloseable {
     private final ShopDatabases databases;
     private final Path clocks;
     private final List<String> options;
+    private final ShopSecurity security;
     private final ProcessCluster cluster;
     private final ShopProcesses ledgers;
     /** The proxy port through which initiators reach each ledger. */
@@ -65,7 +67,16 @@ final class ChaosDeployment implements AutoCloseable {
         this.random = new Random(plan.seed());
         this.clocks = directory.resolve("clocks");
         this.options = List.of(JumpingClock.option(clocks));
-        cluster = ProcessCluster.startIn(network, directory.resolve("cluster"), SETTINGS, options);
+        this.security = ShopSecurity.create(plan.usesTls(), directory);
+        cluster = ProcessCluster.startIn(
+                network, directory.resolve("cluster"), SETTINGS, options, security.certificates());
+        // The ledgers reach each other's 3PC ports through the network too.
+        Map<String, List<String>> peerAddresses = new LinkedHashMap<>();
+        Function<String, List<String>> peers = ledger -> peerAddresses.computeIfAbsent(ledger, name -> {
+            int port = Ports.free(1).get(0);
+            return List.of("127.0.0.1:" + port, "127.0.0.1:" + network.proxy(name, port));
+        });
+        ledgers = new ShopProcesses(LedgerProcess.class, directory, databases, cluster.addresses(), peers, security);
         Files.writeString(
                 directory.resolve("prometheus-targets.json"),
                 Json.text(List.of(Map.of(
@@ -73,7 +84,6 @@ final class ChaosDeployment implements AutoCloseable {
                         IntStream.range(0, cluster.size())
                                 .mapToObj(cluster::httpAddress)
                                 .toList()))));
-        ledgers = new ShopProcesses(LedgerProcess.class, directory, databases, cluster.addresses(), List.of(PEERS));
         for (String ledger : ShopProcesses.SERVICES) {
             proxyPorts.put(ledger, network.proxy(ledger, ledgers.port(ledger)));
             startLedger(ledger);
@@ -135,8 +145,10 @@ final class ChaosDeployment implements AutoCloseable {
                 directory.toString(),
                 cluster.addresses()));
         proxyPorts.values().forEach(proxyPort -> arguments.add(Integer.toString(proxyPort)));
+        List<String> jvmOptions = new ArrayList<>(security.jvmOptions(ShopSecurity.CLIENT));
+        jvmOptions.add("-Xmx128m");
         return ChildJvm.start(
-                name, directory.resolve(name + ".log"), List.of("-Xmx128m"), LoadProcess.class.getName(), arguments);
+                name, directory.resolve(name + ".log"), jvmOptions, LoadProcess.class.getName(), arguments);
     }
 
     /** Restarts a node, killing its previous process if necessary. */
@@ -236,8 +248,14 @@ final class ChaosDeployment implements AutoCloseable {
         return found;
     }
 
-    String coordinators() {
-        return cluster.addresses();
+    /** Returns a new client of the cluster. */
+    Assent connect() {
+        return ShopSecurity.connect(cluster.addresses(), security.directory(ShopSecurity.CLIENT));
+    }
+
+    /** Returns whether the nodes run in development mode, which fault points require. */
+    boolean hasFaultPoints() {
+        return security.certificates().isEmpty();
     }
 
     /**

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /** The catalog of faults of a chaos run. Each fault selects its target when it is injected. Not thread-safe. */
@@ -26,6 +27,12 @@ final class ChaosFaults {
 
     /** 3PC branches run the termination protocol after ten seconds without a coordinator. */
     private static final Duration UNTIL_3PC_TERMINATION = Duration.ofSeconds(12);
+
+    /** The ballots of the termination protocol run from about this time after the last node died, for a few seconds. */
+    private static final Duration TERMINATION_BEGINS = Duration.ofMillis(9_500);
+
+    private static final int TERMINATION_MILLIS = 3_000;
+    private static final long PEER_DELAY_MILLIS = 100;
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final long HOUR_MILLIS = Duration.ofHours(1).toMillis();
@@ -50,7 +57,6 @@ final class ChaosFaults {
                 new ChaosFault("long outage of all nodes", UNTIL_3PC_TERMINATION, () -> nodesKilled(0, NODES)),
                 new ChaosFault("rolling restart of nodes", Duration.ZERO, this::nodesRestarted),
                 new ChaosFault("node moved to a copy of its data", Duration.ZERO, this::nodeMoved),
-                new ChaosFault("node disk full", Duration.ZERO, this::diskFull),
                 new ChaosFault("leader paused", ELECTION, () -> {
                     int leader = deployment.leader();
                     return paused(ChaosDeployment.nodeName(leader), deployment.node(leader));
@@ -62,6 +68,9 @@ final class ChaosFaults {
                 }),
                 new ChaosFault("initiator killed", Duration.ZERO, this::initiatorKilled),
                 new ChaosFault("clock jumps", Duration.ZERO, this::clockJumps)));
+        if (deployment.hasFaultPoints()) {
+            all.add(new ChaosFault("node disk full", Duration.ZERO, this::diskFull));
+        }
         if (SocketOwners.isSupported()) {
             all.addAll(networkFaults());
         }
@@ -180,6 +189,7 @@ final class ChaosFaults {
                     String follower = ChaosDeployment.nodeName((deployment.leader() + 1) % NODES);
                     return outage(follower, network.cutOff(follower));
                 }),
+                new ChaosFault("ledgers partitioned during 3PC termination", ELECTION, this::terminationCut),
                 new ChaosFault("one-way partition", ELECTION, this::oneWayCut),
                 new ChaosFault("slow network", ELECTION, this::slow),
                 new ChaosFault("throttled network", ELECTION, this::throttled)));
@@ -207,6 +217,39 @@ final class ChaosFaults {
                 List.of(node, other), List.of(node, initiator), List.of(node, ledger), List.of(initiator, ledger))));
         Collections.shuffle(ends, random);
         return outage(ends.get(0) + " to " + ends.get(1), network.cut(ends.get(0), ends.get(1)));
+    }
+
+    /**
+     * Kills all nodes, and cuts links between the ledgers at about the time when they start to terminate their 3PC
+     * transactions. The links are slow, so that the cut can fall between the messages of a ballot. The links stay cut
+     * until the nodes are back, so a new leader competes with ballots that are half finished.
+     */
+    private Active terminationCut() {
+        List<String> ledgers = new ArrayList<>(ShopProcesses.SERVICES);
+        Collections.shuffle(ledgers, random);
+        Active nodes = nodesKilled(0, NODES);
+        List<Outage> outages = new ArrayList<>();
+        ledgers.forEach(from -> ledgers.forEach(to -> outages.add(network.slow(from, to, PEER_DELAY_MILLIS))));
+        LockSupport.parkNanos(TERMINATION_BEGINS
+                .plusMillis(random.nextInt(TERMINATION_MILLIS))
+                .toNanos());
+        // One direction of one link, one ledger from both others, or every link.
+        String one = ledgers.get(0);
+        int extent = random.nextInt(3);
+        outages.add(network.cut(one, ledgers.get(1)));
+        if (extent > 0) {
+            outages.add(network.cut(ledgers.get(1), one));
+            outages.add(network.partition(one, ledgers.get(2)));
+        }
+        if (extent > 1) {
+            outages.add(network.partition(ledgers.get(1), ledgers.get(2)));
+        }
+        return new Active(
+                List.of(one + " to " + ledgers.get(1), one, "all ledgers").get(extent), () -> {
+                    nodes.heal().run();
+                    deployment.leader();
+                    outages.forEach(Outage::close);
+                });
     }
 
     private Active slow() {

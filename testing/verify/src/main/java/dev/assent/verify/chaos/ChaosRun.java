@@ -59,8 +59,10 @@ public final class ChaosRun {
      * @param time the duration of fault injection, extended until every fault has been injected once
      * @param callers the number of threads per initiator, each running transactions sequentially
      * @param seed selects the faults and the load; their timing is not reproducible
+     * @param usesTls whether to run with mutual TLS, in production mode
      */
-    public record Plan(Databases databases, Duration time, int callers, long seed, ChaosLimits limits) {}
+    public record Plan(
+            Databases databases, Duration time, int callers, long seed, ChaosLimits limits, boolean usesTls) {}
 
     /**
      * Prepares a run.
@@ -90,7 +92,7 @@ public final class ChaosRun {
             Files.createFile(directory.resolve(LoadProcess.STOP));
             runOrRecordStall(site::awaitInitiators);
             Files.write(directory.resolve(ChaosCheck.RESIDUE), awaitResidue(site));
-            queryOutcomes(site.coordinators());
+            queryOutcomes(site);
             runOrRecordStall(site::stopLedgers);
             ShopProcesses.SERVICES.forEach(ledger -> runOrRecordStall(() -> dump(started, ledger)));
         }
@@ -168,7 +170,7 @@ public final class ChaosRun {
     }
 
     /** Queries every unknown outcome and a sample of the known outcomes, which must not have changed. */
-    private void queryOutcomes(String coordinators) throws IOException {
+    private void queryOutcomes(ChaosDeployment site) throws IOException {
         List<History.Event> events = new ArrayList<>(History.read(directory));
         Collections.shuffle(events, random);
         List<TransactionId> open = new ArrayList<>();
@@ -181,7 +183,7 @@ public final class ChaosRun {
         }
         List<String> answers = new ArrayList<>();
         long endNanos = System.nanoTime() + TIMEOUT.toNanos();
-        try (Assent freshClient = Assent.connect(coordinators)) {
+        try (Assent freshClient = site.connect()) {
             // An unanswered query must not block the other queries.
             while (!open.isEmpty() && System.nanoTime() < endNanos) {
                 open.removeIf(xid -> {

@@ -1,5 +1,7 @@
 package dev.assent.verify.chaos;
 
+import dev.assent.samples.demo.ShopSecurity;
+import dev.assent.samples.shop.ShopProcess;
 import dev.assent.sdk.Assent;
 import dev.assent.sdk.TransactionOptions;
 import dev.assent.testkit.ClientOutcome;
@@ -15,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -69,7 +72,9 @@ final class LoadProcess {
     }
 
     public static void main(String[] arguments) throws Exception {
-        try (Assent assent = Assent.connect(arguments[4]);
+        Optional<Path> certificate = Optional.ofNullable(System.getProperty(ShopProcess.CERTIFICATES))
+                .map(Path::of);
+        try (Assent assent = ShopSecurity.connect(arguments[4], certificate);
                 History history = new History(Path.of(arguments[3]).resolve(History.PREFIX + arguments[0]))) {
             LoadProcess load = new LoadProcess(arguments, assent, history);
             List<Thread> threads = new ArrayList<>();

@@ -108,11 +108,12 @@ class PeerSecurityTest {
     /** Threat T10. The transaction is accepted but not decided, and no node is left. */
     @Test
     void forgedQuestionsAndAnswersCannotSplitATransaction() throws Exception {
-        Victim orders = new Victim("orders");
-        Victim payments = new Victim("payments");
-        List<Victim> victims = List.of(orders, payments);
+        Path ofOrders = certificates.issueService("orders", "orders-db");
+        Path ofPayments = certificates.issueService("payments", "payments-db");
         LocalCluster cluster = closing(LocalCluster.start(directory.resolve("cluster"), 1, certificates));
-        victims.forEach(victim -> victim.start(cluster));
+        Victim orders = new Victim("orders", ofOrders, cluster);
+        Victim payments = new Victim("payments", ofPayments, cluster);
+        List<Victim> victims = List.of(orders, payments);
         CompletableFuture<TransactionId> begun = new CompletableFuture<>();
         CompletableFuture<List<BranchId>> enlisted = new CompletableFuture<>();
         CompletableFuture<Integer> crashed = cluster.crashAt(FaultPoint.DECISION_BEFORE_APPEND);
@@ -244,19 +245,15 @@ class PeerSecurityTest {
 
     /** A service whose peers reach it through a proxy, which at first leads to the stranger. */
     private final class Victim {
-        private final String name;
+
         private final Path certificate;
         private final int port = Ports.free(1).get(0);
         private final AtomicInteger dials = new AtomicInteger();
         private volatile boolean isHijacked = true;
-        private LedgerParticipant service;
+        private final LedgerParticipant service;
 
-        Victim(String name) {
-            this.name = name;
-            this.certificate = certificates.issueService(name, name + "-db");
-        }
-
-        void start(LocalCluster cluster) {
+        Victim(String name, Path certificate, LocalCluster cluster) {
+            this.certificate = certificate;
             TcpProxy proxy = closing(new TcpProxy(caller -> {
                 dials.incrementAndGet();
                 return new TcpProxy.Route(isHijacked ? hostilePort : port, (isToServer, bytes, count) -> {});

@@ -78,7 +78,6 @@ public final class ResourceRegistry implements AutoCloseable {
     private final Map<String, ResourceState> states = new ConcurrentHashMap<>();
     private final PoolSizesByServer pools = new PoolSizesByServer();
     private final Map<ResourceName, TicketKey> ticketKeys = new HashMap<>();
-private final PoolSizesByServer pools = new PoolSizesByServer();
 
     /** Opens and checks every configured resource, and adds each problem to {@code problems}. */
     static ResourceRegistry open(RuntimeConfig setup, List<String> problems) {

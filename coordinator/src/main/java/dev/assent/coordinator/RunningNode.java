@@ -84,14 +84,19 @@ final class RunningNode {
                 storage, endpoint, ShardSettingsFactory.replication(config), clientAddresses(config), hooks.faults());
         TransactionHistory.Listener metrics = monitor.transactions();
 
-// The sessions need the loops, which run only after both exist.
+        // The sessions need the loops, which run only after both exist.
         CompletableFuture<ParticipantSessions> created = new CompletableFuture<>();
         TransactionHistory.Listener listener = new TransactionHistory.Listener() {
             @Override
             public void decided(Timeline timeline) {
-                metrics.decided(timeline); created.join().reportTimings(timeline); }
+                metrics.decided(timeline);
+                created.join().reportTimings(timeline);
+            }
 
-@Override public void ended(Timeline timeline) { metrics.ended(timeline); }
+            @Override
+            public void ended(Timeline timeline) {
+                metrics.ended(timeline);
+            }
         };
         List<ShardLoop> loops = loops(raft, ShardSettingsFactory.core(config), listener);
 

@@ -262,16 +262,20 @@ class DeadlockTest {
         }
     }
 
-    @Test
-    void nestedTransactionThatWaitsForItsOuterOneIsNotRetryable() throws Exception {
+    @ParameterizedTest
+    @EnumSource(names = {"REQUIRED", "NOT_SUPPORTED"})
+    void nestedTransactionThatWaitsForItsOuterOneIsNotRetryable(Propagation between) throws Exception {
         Service service = service(LedgerDatabase.POSTGRESQL);
         long before = service.ledger.cents();
 
         service.assent.run(PATIENT, outer -> {
             service.update(0);
             TransactionOptions nested = PATIENT.withPropagation(Propagation.REQUIRES_NEW);
-            TransactionAbortedException aborted =
-                    abortIn(catchThrowable(() -> service.assent.run(nested, inner -> service.update(0))));
+            List<Throwable> abort = new ArrayList<>();
+            service.assent.run(
+                    PATIENT.withPropagation(between),
+                    middle -> abort.add(catchThrowable(() -> service.assent.run(nested, inner -> service.update(0)))));
+            TransactionAbortedException aborted = abortIn(abort.get(0));
             assertThat(aborted.reason()).isEqualTo(AbortReason.SELF_DEADLOCK);
             assertThat(aborted.isRetryable()).isFalse();
         });

@@ -1,11 +1,11 @@
 package dev.assent.coordinator.session;
 
-import dev.assent.protocol.access.Caller;
 import dev.assent.api.InstanceId;
 import dev.assent.coordinator.shard.ShardInbox;
 import dev.assent.proto.wire.MessageBytes;
 import dev.assent.proto.wire.MessageReader;
 import dev.assent.proto.wire.MessageWriter;
+import dev.assent.protocol.access.Caller;
 import dev.assent.protocol.coordinator.Input;
 import dev.assent.protocol.coordinator.RequestId;
 import io.grpc.Status.Code;

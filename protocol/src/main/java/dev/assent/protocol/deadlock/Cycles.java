@@ -6,12 +6,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /** Searches a graph for cycles in linear time. Uses no recursion, because remote parties choose the graph. */
@@ -22,7 +22,7 @@ final class Cycles {
     /** Returns the edges that lie on a cycle, grouped by strongly connected component (Kosaraju and Sharir). */
     static List<List<Edge>> components(Collection<Edge> edges) {
         Map<Vertex, List<Edge>> incoming = index(edges, Edge::to);
-        Map<Vertex, Vertex> roots = new LinkedHashMap<>();
+        Map<Vertex, Vertex> roots = new TreeMap<>();
         for (Vertex root : lastFinishedFirst(index(edges, Edge::from))) {
             Deque<Vertex> pending = new ArrayDeque<>(List.of(root));
             while (!pending.isEmpty()) {
@@ -44,7 +44,7 @@ final class Cycles {
         Function<Vertex, Visit> visit = vertex ->
                 new Visit(vertex, outgoing.getOrDefault(vertex, List.of()).iterator());
         Deque<Vertex> finished = new ArrayDeque<>();
-        Set<Vertex> seen = new LinkedHashSet<>();
+        Set<Vertex> seen = new TreeSet<>();
         Deque<Visit> path = new ArrayDeque<>();
         for (Vertex start : outgoing.keySet()) {
             if (seen.add(start)) {
@@ -68,7 +68,7 @@ final class Cycles {
     /** Returns a shortest cycle that starts with the given edge of a strongly connected component. */
     static List<Edge> shortest(Edge first, List<Edge> component) {
         Map<Vertex, List<Edge>> outgoing = index(component, Edge::from);
-        Map<Vertex, Edge> reachedBy = new LinkedHashMap<>();
+        Map<Vertex, Edge> reachedBy = new TreeMap<>();
         Deque<Edge> pending = new ArrayDeque<>(List.of(first));
         while (!reachedBy.containsKey(first.from())) {
             Edge edge = pending.remove();
@@ -86,7 +86,7 @@ final class Cycles {
     }
 
     private static Map<Vertex, List<Edge>> index(Collection<Edge> edges, Function<Edge, Vertex> key) {
-        Map<Vertex, List<Edge>> index = new LinkedHashMap<>();
+        Map<Vertex, List<Edge>> index = new TreeMap<>();
         edges.forEach(edge -> index.computeIfAbsent(key.apply(edge), none -> new ArrayList<>())
                 .add(edge));
         return index;

@@ -10,12 +10,13 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Detects deadlocks that no single database can see, from the reports of participant instances. Nothing here is
@@ -49,7 +50,7 @@ public final class WaitGraph {
     private final List<Suspect> suspects = new ArrayList<>();
 
     /** The time at which each recent victim was chosen. Its cycles need no second victim while it rolls back. */
-    private final Map<Vertex, Long> victims = new LinkedHashMap<>();
+    private final Map<Vertex, Long> victims = new TreeMap<>();
 
     private long lastRound;
     private boolean isChanged;
@@ -87,8 +88,8 @@ public final class WaitGraph {
     public void report(String identity, InstanceId from, WaitReport report, long nowNanos) {
         Source source = new Source(from, report.resource());
         remove(source);
-        Received received = new Received(
-                identity, report, new LinkedHashSet<>(Edge.of(source, report)), nowNanos, report.round() <= lastRound);
+        Received received =
+                new Received(identity, report, Edge.of(source, report), nowNanos, report.round() <= lastRound);
         if (entriesByIdentity.getOrDefault(identity, 0) + received.weight() <= MAX_ENTRIES_PER_IDENTITY) {
             entriesByIdentity.merge(identity, received.weight(), Integer::sum);
             reports.put(source, received);
@@ -129,7 +130,7 @@ public final class WaitGraph {
                 resolve(repeated, nowNanos, sends);
             }
         }
-        Set<Vertex> suspected = new LinkedHashSet<>();
+        Set<Vertex> suspected = new TreeSet<>();
         suspects.forEach(suspect -> suspect.edges().forEach(edge -> suspected.add(edge.from())));
         List<Edge> unsuspected = reports.values().stream()
                 .flatMap(received -> received.edges().stream())
@@ -196,11 +197,11 @@ public final class WaitGraph {
 
     /** Returns the blocked statement whose transaction has worked for the shortest time. */
     private static Edge youngest(List<Edge> component, List<WaitReport.Branch> branches) {
-        Map<TransactionKey, Long> ages = new LinkedHashMap<>();
-        branches.forEach(branch -> ages.merge(branch.transaction(), branch.ageMillis(), Math::max));
+        Map<Vertex, Long> ages = new TreeMap<>();
+        branches.forEach(branch -> ages.merge(new Transaction(branch.transaction()), branch.ageMillis(), Math::max));
         return component.stream()
                 .filter(edge -> edge.statement() != 0)
-                .min(Comparator.<Edge>comparingLong(edge -> ages.getOrDefault(waiter(edge), 0L))
+                .min(Comparator.<Edge>comparingLong(edge -> ages.getOrDefault(edge.from(), 0L))
                         .thenComparing(edge -> waiter(edge).xid(), Comparator.reverseOrder()))
                 .orElseThrow();
     }
@@ -211,7 +212,7 @@ public final class WaitGraph {
 
     /** Describes a cycle that starts with the victim's statement, as in "A waits in db for B, which waits in …". */
     private static DeadlockMessage.Victim message(List<Edge> cycle, List<WaitReport.Branch> branches) {
-        Map<Vertex, TransactionKey> owners = new LinkedHashMap<>();
+        Map<Vertex, TransactionKey> owners = new TreeMap<>();
         branches.forEach(it -> owners.put(new Session(it.id().resource(), it.session()), it.transaction()));
         Edge first = cycle.get(0);
         StringJoiner text = new StringJoiner(", which waits ", waiter(first) + " waits ", "");

@@ -4,8 +4,8 @@ import dev.assent.api.AbortReason;
 import dev.assent.api.BranchId;
 import dev.assent.api.Outcome;
 import dev.assent.api.ResourceName;
-import dev.assent.api.RollbackReason.Kind;
 import dev.assent.api.RollbackReason;
+import dev.assent.api.RollbackReason.Kind;
 import dev.assent.api.TransactionId;
 import dev.assent.protocol.CallCounts;
 import dev.assent.protocol.DatabaseError;
@@ -49,6 +49,7 @@ public final class TransactionContext {
     static final Context.Key<TransactionContext> CURRENT = Context.key("assent-transaction");
     static final Context.Key<Boolean> OPTED_OUT = Context.keyWithDefault("assent-opted-out", false);
     private static final Context.Key<TransactionContext> SUSPENDED = Context.key("assent-suspended");
+    private static final Context.Key<Thread> SUSPENDED_BY = Context.key("assent-suspended-by");
 
     private final Object lock = new Object();
     private final Supplier<TransactionId> xid;
@@ -145,14 +146,27 @@ public final class TransactionContext {
     /** Returns the current gRPC context without a transaction context, for work that opts out of transactions. */
     public static Context grpcContextWithoutTransaction() {
         current().ifPresent(TransactionContext::markSuspended);
-        return Context.current()
-                .withValues(CURRENT, null, OPTED_OUT, true, SUSPENDED, current().orElseGet(SUSPENDED::get));
+        Context without = Context.current().withValues(CURRENT, null, OPTED_OUT, true);
+        return current()
+                .map(it -> without.withValues(SUSPENDED, it, SUSPENDED_BY, Thread.currentThread()))
+                .orElse(without);
     }
 
     /** Returns whether the current thread runs inside an open transaction, which may be suspended. */
     public static boolean isAwaitedByTransaction() {
         TransactionContext around = current().orElseGet(SUSPENDED::get);
         return around != null && around.closeReason().isEmpty();
+    }
+
+    /**
+     * Returns the open context that cannot end before the current thread's work. A suspended context does not wait for
+     * work that its thread passed to another thread.
+     */
+    public static Optional<TransactionContext> waitingForThisThread() {
+        return current()
+                .or(() ->
+                        Optional.ofNullable(Thread.currentThread().equals(SUSPENDED_BY.get()) ? SUSPENDED.get() : null))
+                .filter(it -> it.closeReason().isEmpty());
     }
 
     /** Records that the thread left this context for other work, which persists even if this transaction aborts. */

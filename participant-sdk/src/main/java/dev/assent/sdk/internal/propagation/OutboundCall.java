@@ -1,8 +1,8 @@
 package dev.assent.sdk.internal.propagation;
 
 import dev.assent.api.AbortReason;
-import dev.assent.api.RollbackReason.Kind;
 import dev.assent.api.RollbackReason;
+import dev.assent.api.RollbackReason.Kind;
 import dev.assent.protocol.initiator.CallReport;
 import dev.assent.sdk.http.HeaderValues;
 import dev.assent.sdk.internal.context.Attempt;
@@ -37,13 +37,23 @@ final class OutboundCall {
     }
 
     /** Returns the headers to send with the call. */
-Map<String, String> headers() { return headers(false); }
+    Map<String, String> headers() {
+        return headers(false);
+    }
 
-/** @param needsUndo whether the callee must undo its work on a failure, even if the call is in no attempt */
-Map<String, String> headers(boolean needsUndo) {
-Map<String, String> headers = new TransactionHeaders(txContext.xid(), call.id(), txContext.remaining(), needsUndo || call.within().isPresent(), txContext.isThreePhase()).encode();
-if (span != Span.NONE) { headers.put(TransactionHeaders.TRACE, span.traceContext()); }
-return headers;
+    /** @param needsUndo whether the callee must undo its work on a failure, even if the call is in no attempt */
+    Map<String, String> headers(boolean needsUndo) {
+        Map<String, String> headers = new TransactionHeaders(
+                        txContext.xid(),
+                        call.id(),
+                        txContext.remaining(),
+                        needsUndo || call.within().isPresent(),
+                        txContext.isThreePhase())
+                .encode();
+        if (span != Span.NONE) {
+            headers.put(TransactionHeaders.TRACE, span.traceContext());
+        }
+        return headers;
     }
 
     /**
@@ -99,7 +109,8 @@ return headers;
      */
     boolean acceptIfUndone(HeaderValues response) {
         Optional<CallReport> report = isUndone(response) ? reportIfReadable(response) : Optional.empty();
-        if (report.isPresent() && isEnded.compareAndSet(false, true)) { span.end("");
+        if (report.isPresent() && isEnded.compareAndSet(false, true)) {
+            span.end("");
             txContext.calls().accepted(call, report.get());
         }
         return report.isPresent();

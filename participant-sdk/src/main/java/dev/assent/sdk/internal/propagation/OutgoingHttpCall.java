@@ -46,7 +46,8 @@ final class OutgoingHttpCall implements OutgoingCall {
      * @param remaining supplies the rest of the transaction's timeout
      * @param onMissingReport runs if the call succeeds but its server does not join transactions
      */
-    OutgoingHttpCall(OutboundCall call, Set<Integer> acceptedStatuses, Supplier<Duration> remaining, Runnable onMissingReport) {
+    OutgoingHttpCall(
+            OutboundCall call, Set<Integer> acceptedStatuses, Supplier<Duration> remaining, Runnable onMissingReport) {
         this.call = call;
         this.acceptedStatuses = acceptedStatuses;
         this.remaining = remaining;
@@ -55,7 +56,7 @@ final class OutgoingHttpCall implements OutgoingCall {
 
     @Override
     public Map<String, String> headers() {
-return call.headers(!acceptedStatuses.isEmpty());
+        return call.headers(!acceptedStatuses.isEmpty());
     }
 
     @Override

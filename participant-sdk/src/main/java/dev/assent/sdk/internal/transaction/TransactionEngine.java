@@ -172,7 +172,7 @@ public final class TransactionEngine {
         CompletableFuture<DefaultGlobalTransaction> begun = begin(options, isManaged);
         try {
             DefaultGlobalTransaction transaction = TransactionCompleter.await(begun);
-            TransactionContext.currentOpen()
+            TransactionContext.waitingForThisThread()
                     .ifPresent(outer -> initiators
                             .ifKnown()
                             .ifPresent(driver -> driver.nestedWaits().watch(outer, transaction.scope())));

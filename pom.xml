@@ -61,6 +61,7 @@
     <jackson.version>3.2.4</jackson.version>
     <snakeyaml.version>3.0.1</snakeyaml.version>
     <bouncycastle.version>1.83</bouncycastle.version>
+    <jmustache.version>1.16</jmustache.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>
@@ -254,6 +255,11 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcpkix-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.samskivert</groupId>
+        <artifactId>jmustache</artifactId>
+        <version>${jmustache.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

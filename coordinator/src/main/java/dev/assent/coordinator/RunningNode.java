@@ -161,7 +161,7 @@ final class RunningNode {
     /** Returns the shard handles for the API. */
     LocalShards shards() {
         return new LocalShards(
-                raft.identity().cluster(), loops, shard -> raft.leader(shard).map(NodeId::value));
+                raft.identity().cluster(), loops, shard -> raft.leader(shard).map(NodeId::value), sessions::instances);
     }
 
     ConnectionAdmission raftConnections() {

@@ -85,12 +85,12 @@ class StuckTransactionsTest {
         assertRejected("abandoned or heuristically completed", tx("settle", xid.toString(), REASON));
         assertRejected("A decision is never reversed", tx("rollback", xid.toString(), REASON));
 
-        Result abandoned = tx("abandon", xid.toString(), REASON, "--operator=ann");
+        Result abandoned = tx("abandon", xid.toString(), REASON);
         assertThat(abandoned.exitCode()).as(abandoned.output()).isZero();
-        assertThat(abandoned.output()).contains("No data was changed.", "./assent tx settle " + xid + " away-db.");
+        assertThat(abandoned.output()).contains("No data changes", "./assent tx settle " + xid + " away-db.");
         assertThat(outcome(xid)).isEqualTo(Outcome.HAZARD);
         assertThat(tx("show", xid.toString()).output())
-                .contains("COMMITTING", "ABANDONED", "abandoned by ann: the disk is lost");
+                .contains("COMMITTING", "ABANDONED", "abandoned by ", ": the disk is lost");
 
         Result settled = tx("settle", xid.toString(), REASON);
         assertThat(settled.exitCode()).as(settled.output()).isZero();
@@ -111,7 +111,7 @@ class StuckTransactionsTest {
         away.restart();
         Await.that("the heuristic outcome is detected", TIMEOUT, () -> outcome(xid) == Outcome.MIXED);
 
-        Pattern over = Pattern.compile(xid + " +COMMITTED +1 +1 ");
+        Pattern over = Pattern.compile(xid + " +COMMITTED .* rolled back manually");
         Await.that(
                 "the transaction has ended and waits to be settled",
                 TIMEOUT,
@@ -119,7 +119,9 @@ class StuckTransactionsTest {
         Result shown = tx("show", xid.toString());
         assertThat(shown.output())
                 .contains(
-                        "HEURISTIC_ROLLED_BACK", "its changes are missing", "./assent tx settle " + xid + " away-db.");
+                        "HEURISTIC_ROLLED_BACK",
+                        "those changes are missing",
+                        "./assent tx settle " + xid + " away-db.");
         assertThat(home.committedIds()).contains("undone");
         assertThat(away.committedIds()).doesNotContain("undone");
 
@@ -134,26 +136,26 @@ class StuckTransactionsTest {
     void operatorRollbackReportsItsReasonToTheInitiator() throws Exception {
         GlobalTransaction open = initiator.begin();
         Ledger.write(initiator.dataSource("home-db"), "open");
-        assertRejected("no command to resend", tx("retry", open.xid().toString()));
-        Result rolledBack = tx("rollback", open.xid().toString(), "--reason=holds a lock since noon", "--operator=ann");
+        assertRejected("no command to resend", tx("retry", open.xid().toString(), REASON));
+        Result rolledBack = tx("rollback", open.xid().toString(), "--reason=holds a lock since noon");
 
         assertThat(rolledBack.exitCode()).as(rolledBack.output()).isZero();
         assertThat(rolledBack.output()).contains("None of its changes will be committed");
         assertThatThrownBy(open::commit)
                 .isInstanceOf(TransactionAbortedException.class)
-                .hasMessageContaining("operator ann: holds a lock since noon");
+                .hasMessageContaining("holds a lock since noon");
         assertThat(home.committedIds()).doesNotContain("open");
     }
 
     @Test
     void retryResendsTheDecisionToARestartedBranch() throws SQLException {
         TransactionId xid = commitWhileAwayCrashes("retried");
-        Result early = tx("retry", xid.toString());
+        Result early = tx("retry", xid.toString(), REASON);
         assertThat(early.exitCode()).as(early.output()).isEqualTo(1);
         assertThat(early.output()).contains("Not every branch has acknowledged.", "UNACKNOWLEDGED");
 
         away.restart();
-        Result late = tx("retry", xid.toString());
+        Result late = tx("retry", xid.toString(), REASON);
         assertThat(late.exitCode()).as(late.output()).isZero();
         assertThat(late.output()).contains("Every branch has acknowledged.");
         assertThat(away.committedIds()).contains("retried");
@@ -165,7 +167,7 @@ class StuckTransactionsTest {
         TransactionId unknown = new TransactionId(known.cluster(), known.shard(), known.term(), 1L << 40);
         assertRejected("The transaction is UNKNOWN.", tx("abandon", unknown.toString(), REASON));
         assertRejected("does not know transaction", tx("rollback", unknown.toString(), REASON));
-        assertRejected("was never leased", tx("retry", unknown.toString()));
+        assertRejected("was never leased", tx("retry", unknown.toString(), REASON));
         assertRejected(
                 "is not waiting to acknowledge a commit",
                 tx("abandon", known.toString(), "away-db.aaaaaaaaaaaa.0", REASON));

@@ -241,7 +241,7 @@ class TccTest {
                 TIMEOUT,
                 () -> pausing.matcher(tx("show", xid).output()).find());
         shelvesFail(0);
-        Result retried = tx("retry", xid);
+        Result retried = tx("retry", xid, "--reason=the shelf is clean");
         assertThat(retried.exitCode()).as(retried.output()).isZero();
         Await.that("the transaction ends", TIMEOUT, () -> cluster.openTransactions() == 0);
         assertThat(item("lemons")).isEqualTo(new Shelf.Item(93, 0, 7, 1, 0));

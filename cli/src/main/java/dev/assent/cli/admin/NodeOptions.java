@@ -23,7 +23,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that select the nodes that a command connects to. */
-final class NodeOptions {
+public final class NodeOptions {
     /** The client addresses that {@code dev} and the reference configuration use. */
     static final List<String> DEFAULT_ADDRESSES = List.of("127.0.0.1:7101", "127.0.0.1:7102", "127.0.0.1:7103");
 
@@ -61,7 +61,7 @@ final class NodeOptions {
     }
 
     /** Returns the distinct client addresses of the nodes, in the given order. */
-    Set<String> addresses() {
+    public Set<String> addresses() {
         return addresses(System.getenv());
     }
 
@@ -91,7 +91,7 @@ final class NodeOptions {
      *
      * @param deadline the timeout of each call
      */
-    AdminChannels connect(Duration deadline) {
+    public AdminChannels connect(Duration deadline) {
         return certificate()
                 .map(own -> new AdminChannels(deadline, own.credentials()))
                 .orElseGet(() -> new AdminChannels(deadline));

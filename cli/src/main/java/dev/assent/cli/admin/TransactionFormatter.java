@@ -3,23 +3,31 @@ package dev.assent.cli.admin;
 import dev.assent.cli.Json;
 import dev.assent.cli.Table;
 import dev.assent.cli.Terminal;
-import dev.assent.proto.v1.AbortCause;
 import dev.assent.proto.v1.BranchView;
+import dev.assent.proto.v1.TransactionEvent;
+import dev.assent.proto.v1.TransactionTimes;
 import dev.assent.proto.v1.TransactionView;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Formats transactions as text and as JSON. */
-final class TransactionFormatter {
-    /** The width that remains for an error in {@code tx list}. {@code tx show} prints the full text. */
-    private static final int MAX_ERROR_LENGTH = 120;
+public final class TransactionFormatter {
+    private static final int TIMELINE_WIDTH = 50;
 
     private TransactionFormatter() {}
 
     static ObjectNode json(TransactionView view) {
-        ObjectNode object = Json.object().put("xid", view.getXid()).put("state", view.getState());
+        ObjectNode object = Json.object()
+                .put("xid", view.getXid())
+                .put("state", view.getState())
+                .put("explanation", view.getExplanation())
+                .put("advice", view.getAdvice())
+                .put("stuck", view.getStuck())
+                .put("version", view.getVersion());
         ArrayNode branches = object.putArray("branches");
         for (BranchView branch : view.getBranchesList()) {
             ObjectNode shown =
@@ -40,118 +48,149 @@ final class TransactionFormatter {
                     .put("branch", view.getCause().getBranch())
                     .put("detail", view.getCause().getDetail());
         }
+        if (view.hasTimes()) {
+            putTimes(view.getTimes(), object);
+        }
         return object;
     }
 
-    /** Returns the decision time, or the time remaining until the timeout. */
-    static String timing(TransactionView view) {
-        if (view.getDecidedAtMillis() > 0) {
-            return "decided " + Instant.ofEpochMilli(view.getDecidedAtMillis());
+    private static void putTimes(TransactionTimes times, ObjectNode object) {
+        object.put("owner", times.getOwner())
+                .put("ageMillis", times.getAgeMicros() / 1_000)
+                .put("durationMillis", times.getDurationMicros() / 1_000);
+        if (times.getEventsCount() > 0) {
+            ArrayNode timeline = object.putArray("timeline");
+            for (TransactionEvent event : times.getEventsList()) {
+                timeline.addObject()
+                        .put("offsetMicros", event.getOffsetMicros())
+                        .put("step", event.getStep())
+                        .put("branch", event.getBranch());
+            }
         }
-        long millis = Integer.toUnsignedLong(view.getRemainingMillis());
-        return millis == 0 ? "-" : String.format(Locale.ROOT, "%.1f s left", millis / 1_000.0);
     }
 
-    /** Returns a one-line summary. A completed transaction has neither a decision time nor a timeout. */
-    static String summary(TransactionView view) {
-        String when = timing(view);
-        return view.getXid() + "  " + view.getState() + (when.equals("-") ? "" : "  " + when);
+    /** Formats a duration in a unit that suits its size. */
+    public static String duration(long micros) {
+        long seconds = micros / 1_000_000;
+        if (micros < 10_000) {
+            return String.format(Locale.ROOT, "%.1f ms", micros / 1e3);
+        } else if (seconds == 0) {
+            return micros / 1_000 + " ms";
+        } else if (seconds < 10) {
+            return String.format(Locale.ROOT, "%.1f s", micros / 1e6);
+        } else if (seconds < 120) {
+            return seconds + " s";
+        }
+        return seconds < 7_200 ? seconds / 60 + " min" : seconds / 3_600 + " h";
     }
 
-    /** Returns the first reported Confirm or Cancel error, shortened to one line, or an empty string. */
-    static String branchError(TransactionView view) {
+    /** Returns the time since the transaction's start, or a dash if it is unknown. */
+    public static String age(TransactionView view) {
+        return view.hasTimes() ? duration(view.getTimes().getAgeMicros()) : "-";
+    }
+
+    /** Returns the name of the transaction's owner, or a dash if it is unknown. */
+    public static String owner(TransactionView view) {
+        return view.getTimes().getOwner().isEmpty() ? "-" : view.getTimes().getOwner();
+    }
+
+    /** Returns the distinct resources of the transaction's branches. */
+    public static String resources(TransactionView view) {
         return view.getBranchesList().stream()
-                .filter(BranchStates::isUnacknowledged)
-                .map(BranchView::getNote)
-                .filter(note -> !note.isEmpty())
-                .findFirst()
-                .map(note -> note.length() > MAX_ERROR_LENGTH ? note.substring(0, MAX_ERROR_LENGTH) + "…" : note)
-                .orElse("");
+                .map(branch -> branch.getBranch()
+                        .substring(0, Math.max(0, branch.getBranch().indexOf('.'))))
+                .distinct()
+                .collect(Collectors.joining(", "));
+    }
+
+    /** Returns a one-line summary. */
+    static String summary(TransactionView view) {
+        StringBuilder text = new StringBuilder(view.getXid() + "  " + view.getState());
+        if (view.hasTimes()) {
+            text.append("  started ").append(age(view)).append(" ago");
+            text.append(view.getTimes().getOwner().isEmpty() ? "" : " by " + owner(view));
+        }
+        if (view.getDecidedAtMillis() > 0) {
+            text.append("  decided ").append(Instant.ofEpochMilli(view.getDecidedAtMillis()));
+        } else if (view.getRemainingMillis() != 0) {
+            text.append("  ")
+                    .append(duration(Integer.toUnsignedLong(view.getRemainingMillis()) * 1_000))
+                    .append(" left");
+        }
+        return text.toString();
     }
 
     /** Returns all details of the transaction and the actions that an operator must take. */
     static String details(TransactionView view, Terminal terminal) {
-        StringBuilder text = new StringBuilder(summary(view));
-        String note = note(view);
-        if (!note.isEmpty()) {
-            text.append("\n").append(note);
+        StringBuilder text = new StringBuilder(printable(summary(view)))
+                .append("\n")
+                .append(terminal.styled(
+                        view.getStuck() ? Terminal.Style.BAD : Terminal.Style.STRONG,
+                        printable(view.getExplanation())));
+        if (!view.getAdvice().isEmpty()) {
+            text.append("\n").append(view.getAdvice());
+        }
+        TimelineLayout timeline = TimelineLayout.of(view);
+        if (!timeline.lanes().isEmpty()) {
+            text.append("\n\n").append(timeline(timeline, terminal));
         }
         if (view.getBranchesCount() > 0) {
             boolean hasNotes = view.getBranchesList().stream()
                     .anyMatch(branch -> !branch.getNote().isEmpty());
-            Table table = hasNotes ? new Table("BRANCH", "STATE", "NOTE") : new Table("BRANCH", "STATE");
-            for (BranchView branch : view.getBranchesList()) {
-                if (hasNotes) {
-                    table.row(branch.getBranch(), branch.getState(), branch.getNote());
-                } else {
-                    table.row(branch.getBranch(), branch.getState());
-                }
-            }
+            Table table = new Table("BRANCH", "STATE", hasNotes ? "NOTE" : "");
+            view.getBranchesList()
+                    .forEach(branch -> table.row(branch.getBranch(), branch.getState(), branch.getNote()));
             text.append("\n\n").append(table.text(terminal));
         }
-        view.getBranchesList().stream()
-                .map(branch -> requiredAction(view, branch))
-                .filter(requiredAction -> !requiredAction.isEmpty())
-                .forEach(requiredAction -> text.append("\n\n").append(requiredAction));
-        return text.toString();
+        return text + commands(view);
     }
 
-    /**
-     * Describes what is wrong with a branch's data and how to fix it. Returns an empty string if no action is needed.
-     */
-    private static String requiredAction(TransactionView view, BranchView branch) {
-        if (BranchStates.isAbandoned(branch) && BranchStates.isTcc(branch)) {
-            return "Branch " + branch.getBranch()
-                    + " was abandoned. The transaction completes when the branch's service acknowledges this.\n"
-                    + "If that service never returns, run: ./assent tx settle "
-                    + view.getXid() + " " + branch.getBranch() + " --reason \"…\"";
-        }
-        String advice = switch (branch.getState()) {
-            case "HEURISTIC_ROLLED_BACK" ->
-                "was rolled back manually although the transaction committed, so its changes are missing.\n"
-                        + "Reapply them in its database";
-            case "HEURISTIC_COMMITTED" ->
-                "was committed manually although the transaction aborted, so only its changes were kept.\n"
-                        + "Undo them in its database";
-            case "ABANDONED" ->
-                "was abandoned, so its outcome is unknown. It commits when its database is available again.\n"
-                        + "If the database is lost, apply the branch's changes to the replacement database";
-            default -> "";
-        };
-        return advice.isEmpty()
-                ? ""
-                : "Branch " + branch.getBranch() + " " + advice + ", then run: ./assent tx settle " + view.getXid()
-                        + " " + branch.getBranch() + " --reason \"…\"";
+    /** Returns the commands that settle the transaction's branches, after a blank line, or an empty string. */
+    static String commands(TransactionView view) {
+        String lines = TxAction.SETTLE.targets(view).stream()
+                .map(it -> "\n  ./assent tx settle " + view.getXid() + " "
+                        + it.branch().getBranch() + " --reason \"…\"")
+                .collect(Collectors.joining());
+        return lines.isEmpty() ? "" : "\n\nAfter you have repaired the data, run:" + lines;
     }
 
-    /** Explains the transaction's state. Returns an empty string if the state needs no explanation. */
-    static String note(TransactionView view) {
-        String cause = cause(view);
-        if (!cause.isEmpty()) {
-            return "Cause: " + cause;
-        }
-        return switch (view.getState()) {
-            case "ABORTED" ->
-                "The cause is not stored for completed aborts. The initiator received it in an exception that contains"
-                        + " the transaction ID.";
-            case "EXPIRED" ->
-                "The outcome is no longer retained. Compare the databases to find out whether the transaction"
-                        + " committed.";
-            case "UNKNOWN" ->
-                "The coordinator does not know this transaction. Its ID was never allocated, or no message for it has"
-                        + " arrived yet.";
-            default -> "";
-        };
+    /** Replaces control characters, so that text from a service cannot control the operator's terminal. */
+    private static String printable(String text) {
+        return text.replaceAll("\\p{Cc}", "?");
     }
 
-    /** Returns the abort cause, or an empty string if there is none. */
-    static String cause(TransactionView view) {
-        if (!view.hasCause()) {
-            return "";
+    private static String timeline(TimelineLayout timeline, Terminal terminal) {
+        Table table = new Table("TIMELINE", "", "");
+        for (TimelineLayout.Lane lane : timeline.lanes()) {
+            char[] row = new char[TIMELINE_WIDTH + 1];
+            Arrays.fill(row, ' ');
+            for (TimelineLayout.Bar bar : lane.bars()) {
+                Arrays.fill(row, column(bar.from()), column(bar.to()), bar.phase().symbol);
+            }
+            for (TimelineLayout.Gap gap : timeline.gaps()) {
+                int middle = column((gap.from() + gap.to()) / 2);
+                row[middle] = row[middle] == ' ' ? ' ' : '~';
+            }
+            timeline.decision().ifPresent(at -> row[column(at)] = '|');
+            lane.cause().ifPresent(at -> row[column(at)] = 'x');
+            table.row(lane.name(), new String(row), lane.summary());
         }
-        AbortCause cause = view.getCause();
-        String branch = cause.getBranch().isEmpty() ? "" : ", branch " + cause.getBranch();
-        String detail = cause.getDetail().isEmpty() ? "" : ": " + cause.getDetail();
-        return cause.getKind() + branch + detail;
+        String legend = timeline.lanes().stream()
+                        .flatMap(lane -> lane.bars().stream())
+                        .map(TimelineLayout.Bar::phase)
+                        .distinct()
+                        .sorted()
+                        .map(phase -> phase.symbol + " " + phase.label() + "  ")
+                        .collect(Collectors.joining())
+                + (timeline.decision().isPresent() ? "| decision  " : "")
+                + (timeline.lanes().stream().anyMatch(lane -> lane.cause().isPresent()) ? "x first cause  " : "")
+                + timeline.gaps().stream()
+                        .map(gap -> "~ " + duration(gap.micros()) + " compressed  ")
+                        .collect(Collectors.joining());
+        return table.text(terminal) + "\n" + terminal.styled(Terminal.Style.FAINT, legend.strip());
+    }
+
+    private static int column(double position) {
+        return (int) Math.round(position * TIMELINE_WIDTH);
     }
 }

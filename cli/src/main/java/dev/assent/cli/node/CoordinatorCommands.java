@@ -5,6 +5,7 @@ import dev.assent.cli.admin.ClusterCommand;
 import dev.assent.cli.admin.FaultsCommand;
 import dev.assent.cli.admin.TxCommand;
 import dev.assent.cli.cert.CertCommand;
+import dev.assent.cli.console.ConsoleCommand;
 import java.util.List;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 import picocli.CommandLine.Command;
@@ -19,6 +20,7 @@ import picocli.CommandLine.Option;
             ServerCommand.class,
             CertCommand.class,
             DevCommand.class,
+            ConsoleCommand.class,
             TxCommand.class,
             ClusterCommand.class,
             FaultsCommand.class

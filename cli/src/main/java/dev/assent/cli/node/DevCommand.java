@@ -7,6 +7,7 @@ import dev.assent.cli.Json;
 import dev.assent.cli.Progress;
 import dev.assent.cli.Table;
 import dev.assent.cli.TemporaryDirectory;
+import dev.assent.cli.console.Console;
 import dev.assent.coordinator.admin.ClusterIdentity;
 import dev.assent.coordinator.config.Member;
 import dev.assent.coordinator.util.Problem;
@@ -31,6 +32,7 @@ final class DevCommand extends Command {
     private static final Logger LOG = LoggerFactory.getLogger(DevCommand.class);
     private static final int MAX_FIRST_PORT = 65_000;
     private static final int MAX_SHARDS = 8;
+    private static final int CONSOLE_OFFSET = 300;
 
     @Option(
             names = "--data",
@@ -44,7 +46,7 @@ final class DevCommand extends Command {
             paramLabel = "PORT",
             defaultValue = "7101",
             description = "Client port of the first node. The other nodes use the next two ports. Each Raft port is 100"
-                    + " higher, and each metrics port 200. Default: 7101.")
+                    + " higher, each metrics port 200, and the console's port 300. Default: 7101.")
     private int port;
 
     @Option(
@@ -68,7 +70,11 @@ final class DevCommand extends Command {
         try (Progress progress = progress()) {
             ClusterIdentity identity = cluster.start(progress::step);
             progress.close();
-            printStarted(cluster, identity, directory);
+            List<String> nodes =
+                    cluster.members().stream().map(Member::clientAddress).toList();
+            // Runs until the process exits.
+            Console console = Console.startWithoutTls(port + CONSOLE_OFFSET, nodes);
+            printStarted(cluster, identity, directory, console.url());
         }
         throw new CommandFailedException(
                 ExitCode.FAILED,
@@ -89,12 +95,13 @@ final class DevCommand extends Command {
         }
     }
 
-    private void printStarted(DevCluster cluster, ClusterIdentity identity, Path directory) {
+    private void printStarted(DevCluster cluster, ClusterIdentity identity, Path directory, String console) {
         List<Member> members = cluster.members();
         String addresses = members.stream().map(Member::clientAddress).collect(Collectors.joining(","));
         ObjectNode object = Json.object()
                 .put("cluster", identity.id().toString())
                 .put("coordinators", addresses)
+                .put("console", console)
                 .put("data", directory.toString());
         ArrayNode nodes = object.putArray("nodes");
         ArrayNode metrics = object.putArray("metrics");
@@ -111,6 +118,6 @@ final class DevCommand extends Command {
         printLine(
                 object,
                 "Cluster " + identity.id() + " is ready.\n\n" + table.text(terminal()) + "\n\nConnect to " + addresses
-                        + "\nData in " + directory + kept + "\nPress Ctrl-C to stop.");
+                        + "\nConsole at " + console + "\nData in " + directory + kept + "\nPress Ctrl-C to stop.");
     }
 }

@@ -75,6 +75,7 @@ public final class CoordinatorApi extends CoordinatorServiceGrpc.CoordinatorServ
                 () -> submit(
                         nextLedShard(),
                         RequestMapper.begin(request),
+                        "",
                         new Caller<>(request, caller, ResponseMapper::begun)));
     }
 
@@ -90,6 +91,7 @@ public final class CoordinatorApi extends CoordinatorServiceGrpc.CoordinatorServ
     public void rollback(RollbackRequest request, StreamObserver<RollbackResponse> caller) {
         submit(
                 request.getXid(),
+                request.getIfVersion(),
                 xid -> RequestMapper.rollback(xid, request),
                 new Caller<>(request, caller, ResponseMapper::rollback));
     }
@@ -103,6 +105,7 @@ public final class CoordinatorApi extends CoordinatorServiceGrpc.CoordinatorServ
     public void retry(RetryRequest request, StreamObserver<RetryResponse> caller) {
         submit(
                 request.getXid(),
+                request.getIfVersion(),
                 Request.Retry::new,
                 new Caller<>(
                         request, caller, answer -> ResponseMapper.done(answer, RetryResponse.getDefaultInstance())));
@@ -112,6 +115,7 @@ public final class CoordinatorApi extends CoordinatorServiceGrpc.CoordinatorServ
     public void abandon(AbandonRequest request, StreamObserver<AbandonResponse> caller) {
         submit(
                 request.getXid(),
+                request.getIfVersion(),
                 xid -> RequestMapper.abandon(xid, request),
                 new Caller<>(
                         request, caller, answer -> ResponseMapper.done(answer, AbandonResponse.getDefaultInstance())));
@@ -121,6 +125,7 @@ public final class CoordinatorApi extends CoordinatorServiceGrpc.CoordinatorServ
     public void settle(SettleRequest request, StreamObserver<SettleResponse> caller) {
         submit(
                 request.getXid(),
+                request.getIfVersion(),
                 xid -> RequestMapper.settle(xid, request),
                 new Caller<>(
                         request, caller, answer -> ResponseMapper.done(answer, SettleResponse.getDefaultInstance())));
@@ -173,13 +178,19 @@ public final class CoordinatorApi extends CoordinatorServiceGrpc.CoordinatorServ
 
     /** Sends a request to the transaction's shard. */
     private <T> void submit(String xidText, Function<TransactionId, Request> request, Caller<T> caller) {
+        submit(xidText, "", request, caller);
+    }
+
+    /** Like the other overload, but the leader refuses the request if the transaction has another version. */
+    private <T> void submit(
+            String xidText, String ifVersion, Function<TransactionId, Request> request, Caller<T> caller) {
         serve(caller.observer(), () -> {
             TransactionId xid = xid(xidText);
-            submit(shardHandle(xid), request.apply(xid), caller);
+            submit(shardHandle(xid), request.apply(xid), ifVersion, caller);
         });
     }
 
-    private <T> void submit(ShardHandle shardHandle, Request request, Caller<T> caller) {
+    private <T> void submit(ShardHandle shardHandle, Request request, String ifVersion, Caller<T> caller) {
         LocalShards shards = shards();
         RequestId id = pending.open(
                         caller.request().getSerializedSize(),
@@ -188,7 +199,7 @@ public final class CoordinatorApi extends CoordinatorServiceGrpc.CoordinatorServ
         if (caller.observer() instanceof ServerCallStreamObserver<T> call) {
             call.setOnCancelHandler(() -> pending.cancel(id));
         }
-        shardHandle.offer(List.of(new Input.RequestReceived(id, request)), () -> pending.markProcessed(id));
+        shardHandle.offer(List.of(new Input.RequestReceived(id, request, ifVersion)), () -> pending.markProcessed(id));
     }
 
     private LocalShards shards() {

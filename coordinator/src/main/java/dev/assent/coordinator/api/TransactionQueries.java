@@ -1,6 +1,5 @@
 package dev.assent.coordinator.api;
 
-import dev.assent.api.ResourceName;
 import dev.assent.api.TransactionId;
 import dev.assent.coordinator.shard.ShardHandle;
 import dev.assent.coordinator.shard.ShardQuery;
@@ -115,17 +114,7 @@ final class TransactionQueries {
         return askAll(CoordinatorCore::activity, caller, (activities, led) -> {
             GetActivityResponse.Builder sum = GetActivityResponse.newBuilder().addAllShards(led);
             activities.forEach(activity -> add(activity, sum));
-            // Every shard knows the same instances.
-            activities.stream()
-                    .limit(1)
-                    .flatMap(it -> it.instances().stream())
-                    .forEach(instance -> sum.addInstancesBuilder()
-                            .setInstance(instance.id().toString())
-                            .setName(instance.name())
-                            .addAllResources(instance.resources().stream()
-                                    .map(ResourceName::toString)
-                                    .toList()));
-            return sum.build();
+            return sum.addAllInstances(shards.instances().get()).build();
         });
     }
 

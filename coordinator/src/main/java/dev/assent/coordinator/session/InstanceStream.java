@@ -1,8 +1,10 @@
 package dev.assent.coordinator.session;
 
 import dev.assent.api.InstanceId;
+import dev.assent.api.ResourceName;
 import dev.assent.coordinator.security.Callers;
 import dev.assent.proto.v1.Hello;
+import dev.assent.proto.v1.InstanceActivity;
 import dev.assent.proto.v1.Welcome;
 import dev.assent.proto.wire.MessageBytes;
 import dev.assent.proto.wire.MessageReader;
@@ -23,18 +25,26 @@ import org.slf4j.LoggerFactory;
 final class InstanceStream implements StreamObserver<MessageBytes> {
     private static final Logger LOG = LoggerFactory.getLogger(InstanceStream.class);
 
+    private static final int MAX_SOFTWARE_LENGTH = 100;
+
     private final SessionContext context;
     private final Caller caller = Callers.current();
     private final OutboundFlowControl outbox;
     private final InboundFlowControl intake;
     private final AtomicBoolean isEnded = new AtomicBoolean();
     private volatile @Nullable InstanceId instance;
+    private volatile InstanceActivity description = InstanceActivity.getDefaultInstance();
 
     InstanceStream(SessionContext context, ServerCallStreamObserver<MessageBytes> observer) {
         this.context = context;
         this.outbox = new OutboundFlowControl(
                 observer, context.limits(), context.budget().open(), context.nanoClock());
         this.intake = new InboundFlowControl(context, observer);
+    }
+
+    /** Describes the instance for display, once the stream is open. */
+    InstanceActivity description() {
+        return description;
     }
 
     /** Requests the first message. */
@@ -134,6 +144,20 @@ final class InstanceStream implements StreamObserver<MessageBytes> {
         }
         Handshake.Accepted accepted = (Handshake.Accepted) result;
         instance = accepted.instance();
+        description = InstanceActivity.newBuilder()
+                .setInstance(accepted.instance().toString())
+                .setName(accepted.name())
+                .addAllResources(accepted.resources().stream()
+                        .map(ResourceName::toString)
+                        .toList())
+                .setIdentity(
+                        caller.identity().isAnonymous() ? "" : caller.identity().name())
+                .setSoftware(hello.getSoftware()
+                        .substring(
+                                0,
+                                Math.min(
+                                        MAX_SOFTWARE_LENGTH, hello.getSoftware().length())))
+                .build();
         InstanceStream replaced = context.table()
                 .open(
                         this,

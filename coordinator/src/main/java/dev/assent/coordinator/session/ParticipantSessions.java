@@ -2,6 +2,7 @@ package dev.assent.coordinator.session;
 
 import dev.assent.coordinator.shard.CommandSender;
 import dev.assent.coordinator.shard.ShardInbox;
+import dev.assent.proto.v1.InstanceActivity;
 import dev.assent.proto.wire.ConnectMethod;
 import dev.assent.proto.wire.MessageBytes;
 import dev.assent.protocol.coordinator.NodeId;
@@ -102,6 +103,11 @@ public final class ParticipantSessions implements BindableService, AutoCloseable
     /** Reports the phases of a decided transaction to its initiator, if that traces the commit. */
     public void reportTimings(Timeline timeline) {
         context.table().timings().decided(timeline);
+    /** Describes the connected instances, for display. */
+    public List<InstanceActivity> instances() {
+        return context.table().streams().stream()
+                .map(InstanceStream::description)
+                .toList();
     }
 
     /** Returns the number of connected instances. */

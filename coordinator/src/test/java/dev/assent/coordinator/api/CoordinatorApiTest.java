@@ -68,7 +68,7 @@ class CoordinatorApiTest {
 
     @BeforeEach
     void start() throws Exception {
-        LocalShards shards = new LocalShards(CLUSTER, List.of(first, second), shard -> Optional.of("n2"));
+        LocalShards shards = new LocalShards(CLUSTER, List.of(first, second), shard -> Optional.of("n2"), List::of);
         CoordinatorApi api = new CoordinatorApi(pending);
         api.open(shards);
         InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);

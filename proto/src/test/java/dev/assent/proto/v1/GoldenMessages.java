@@ -125,6 +125,18 @@ final class GoldenMessages {
                                 .setTimes(times))
                         .setRecentLeftOff(3)
                         .build());
+        
+        all.put(
+                "RollbackRequest.if_version",
+                RollbackRequest.newBuilder().setIfVersion("5f02").build());
+        
+        
+        put(
+                all,
+                InstanceActivity.newBuilder()
+                        .setIdentity("spiffe://shop/service/stock")
+                        .setSoftware("assent-java/1.0")
+                        .build());
         put(
                 all,
                 GetActivityResponse.newBuilder()

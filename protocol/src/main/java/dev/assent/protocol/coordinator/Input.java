@@ -57,8 +57,17 @@ public sealed interface Input {
     /** An instance with an open session sent a message to this shard. */
     record NoticeReceived(InstanceId instance, Notice notice) implements Input {}
 
-    /** An initiator or an operator sent a request to this shard. */
-    record RequestReceived(RequestId id, Request request) implements Input {}
+    /**
+     * An initiator or an operator sent a request to this shard.
+     *
+     * @param ifVersion the {@link TransactionView#version} that the operator saw, or empty for an unconditional request
+     */
+    record RequestReceived(RequestId id, Request request, String ifVersion) implements Input {
+        /** Creates an unconditional request. */
+        public RequestReceived(RequestId id, Request request) {
+            this(id, request, "");
+        }
+    }
 
     /** The node is about to transfer the leadership. {@link Effect.Drained} follows within the timeout. */
     record DrainRequested(long timeoutNanos) implements Input {}

@@ -15,6 +15,7 @@ import dev.assent.protocol.coordinator.TransactionListing.Window;
 import dev.assent.protocol.rpc.Answer;
 import dev.assent.protocol.rpc.Command;
 import dev.assent.protocol.rpc.Notice;
+import dev.assent.protocol.rpc.TransactionMessage;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -257,6 +258,17 @@ public final class ShardCore implements CoordinatorCore {
         if (leader.isEmpty()) {
             out.add(new Reply(requested.id(), notLeader(0)));
             return;
+        }
+        if (!requested.ifVersion().isEmpty() && requested.request() instanceof TransactionMessage about) {
+            Optional<TransactionView> changed =
+                    view(about.xid(), nowNanos).filter(now -> !now.version().equals(requested.ifVersion()));
+            if (changed.isPresent()) {
+                out.add(TransactionStepContext.notApplicable(
+                        requested.id(),
+                        "transaction " + about.xid() + " has changed since it was read, and is now "
+                                + changed.get().state()));
+                return;
+            }
         }
         new RequestHandler(identity, leader.get())
                 .on(requested.id(), requested.request(), context(leader.get(), nowNanos), out);

@@ -15,8 +15,7 @@ public enum BranchReport {
     /** Response to an abort command: the commit marker shows that the branch committed. */
     FOUND_COMMITTED,
     /**
-     * The Confirm or Cancel of a TCC branch failed, and the coordinator must resend the command. Not an
-     * acknowledgement.
+     * The commit, rollback, Confirm or Cancel failed, and will be tried again. Not an acknowledgement.
      */
     BUSY,
     /**

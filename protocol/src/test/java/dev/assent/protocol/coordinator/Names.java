@@ -91,6 +91,9 @@ final class Names {
             return optional.isPresent() ? show(optional.get()) : "-";
         } else if (value instanceof List<?> list) {
             return list.stream().map(Names::show).collect(Collectors.joining(",", "[", "]"));
+        } else if (value instanceof Input.RequestReceived requested
+                && requested.ifVersion().isEmpty()) {
+            return showRecord(requested).stripTrailing().replaceFirst(" \"\"$", "");
         } else if (value instanceof Record record) {
             return showRecord(record);
         }

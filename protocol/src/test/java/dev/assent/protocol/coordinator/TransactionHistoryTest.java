@@ -14,6 +14,7 @@ import dev.assent.protocol.Vote;
 import dev.assent.protocol.coordinator.TransactionListing.Window;
 import dev.assent.protocol.rpc.Answer;
 import dev.assent.protocol.rpc.BranchReport;
+import dev.assent.protocol.rpc.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -112,6 +113,24 @@ class TransactionHistoryTest {
         assertThat(steps(X)).containsExactly("0 COMMITTED", "60000 TAKEN_OVER");
         assertThat(xids(list(filter("STUCK", "", "", 0, null)).open())).containsExactly(X);
         assertThat(decided).isEmpty();
+    }
+
+    @Test
+    void requestIsRefusedIfTheTransactionHasChangedSinceItWasSeen() {
+        String seen = s.enlist(X, A1).core().view(X, 0).orElseThrow().version();
+        Request rollback = new Request.Rollback(X, AbortCause.of(AbortReason.ROLLED_BACK));
+        RequestId id = new RequestId("test", 1);
+        s.vote(X, A1, Vote.YES).in(new Input.RequestReceived(id, rollback, seen));
+
+        assertThat(s.answers())
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        Answer.Refused.class,
+                        refused -> assertThat(refused.reason()).isEqualTo(Answer.Reason.NOT_APPLICABLE));
+        assertThat(s.stateOf(X)).isEqualTo("ACTIVE");
+        assertThat(s.in(new Input.RequestReceived(id, rollback, view(X).version()))
+                        .stateOf(X))
+                .isEqualTo("ABORTING");
     }
 
     @Test

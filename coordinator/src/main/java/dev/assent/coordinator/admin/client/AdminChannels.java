@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** A cache of gRPC channels to nodes, opened on first use and closed together. Not thread-safe. */
+/** A cache of gRPC channels to nodes, opened on first use and closed together. Thread-safe. */
 public final class AdminChannels implements AutoCloseable {
     private final Map<String, ManagedChannel> channels = new LinkedHashMap<>();
     private final Duration deadline;
@@ -57,7 +57,7 @@ public final class AdminChannels implements AutoCloseable {
     }
 
     /** Returns the underlying channel, for the node's other services. */
-    public ManagedChannel channel(String address) {
+    public synchronized ManagedChannel channel(String address) {
         ManagedChannel channel = channels.computeIfAbsent(
                 address,
                 target -> Grpc.newChannelBuilder(DialTarget.of(target), credentials)
@@ -71,7 +71,7 @@ public final class AdminChannels implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         channels.values().forEach(ManagedChannel::shutdownNow);
         channels.clear();
     }

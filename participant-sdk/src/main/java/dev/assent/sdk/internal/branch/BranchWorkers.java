@@ -5,6 +5,8 @@ import dev.assent.api.ResourceName;
 import dev.assent.protocol.branch.BranchEffect;
 import dev.assent.protocol.branch.BranchInput;
 import dev.assent.protocol.branch.BranchRef;
+import dev.assent.protocol.rpc.BranchReport;
+import dev.assent.protocol.rpc.Notice;
 import dev.assent.sdk.internal.concurrent.CoreDriver;
 import dev.assent.sdk.internal.concurrent.KeyedExecutor.Lane;
 import java.util.Optional;
@@ -220,6 +222,14 @@ final class BranchWorkers {
             if (branch != null) {
                 branch.setPrepared(true);
             }
+        } else if (answer instanceof BranchInput.Busy busy) {
+            // For display only: without it, an operator sees a connected service that does not acknowledge.
+            BranchRef ref = busy.branch();
+            dependencies
+                    .link()
+                    .send(
+                            ref.xid().shard(),
+                            new Notice.Reported(ref.xid(), ref.branch(), BranchReport.BUSY, busy.error()));
         } else if (finished != null) {
             LocalBranch branch = branches.find(finished.branch());
             if (branch != null) {

@@ -103,6 +103,8 @@ public final class ParticipantSessions implements BindableService, AutoCloseable
     /** Reports the phases of a decided transaction to its initiator, if that traces the commit. */
     public void reportTimings(Timeline timeline) {
         context.table().timings().decided(timeline);
+ }
+
     /** Describes the connected instances, for display. */
     public List<InstanceActivity> instances() {
         return context.table().streams().stream()

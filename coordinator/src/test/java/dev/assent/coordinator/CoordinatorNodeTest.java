@@ -200,10 +200,11 @@ class CoordinatorNodeTest {
     }
 
     @Test
-    void threePhaseCommitIsDecidedByTheBranchesThatJoined() throws Exception { try (InProcessNodes cluster = new InProcessNodes(1, directory)) {
-NodeConfig config = cluster.configs.get(0);
-ClusterSettings of = config.cluster();
-cluster.configs.set(0, config.with(new ClusterSettings(of.name(), of.shards(), of.members(), false)));
+    void threePhaseCommitIsDecidedByTheBranchesThatJoined() throws Exception {
+        try (InProcessNodes cluster = new InProcessNodes(1, directory)) {
+            NodeConfig config = cluster.configs.get(0);
+            ClusterSettings of = config.cluster();
+            cluster.configs.set(0, config.with(new ClusterSettings(of.name(), of.shards(), of.members(), false)));
             cluster.startAll();
             cluster.initialize();
             ManagedChannel channel = cluster.channel(cluster.leader().id());

@@ -152,7 +152,7 @@ final class Ledger implements DatabaseProbe, AutoCloseable {
             Set<String> evidence = database.column(connection, "xid", "assent_branch");
             if (database.hasTable(connection, "assent_acceptor")) {
                 evidence.addAll(database.column(connection, "xid", "assent_acceptor"));
-evidence.removeIf("ticket-key"::equals);
+                evidence.removeIf("ticket-key"::equals);
             }
             return evidence;
         });

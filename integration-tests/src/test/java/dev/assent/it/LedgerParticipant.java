@@ -1,6 +1,5 @@
 package dev.assent.it;
 
-import java.util.HexFormat;
 import dev.assent.sdk.Assent;
 import dev.assent.sdk.AssentBuilder;
 import dev.assent.sdk.FaultHookAccess;
@@ -15,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.HexFormat;
 import java.util.List;
 import javax.sql.DataSource;
 
@@ -99,9 +99,9 @@ final class LedgerParticipant implements AutoCloseable {
                 return String.join(" ", ledger.commitMarkers());
             }
             case "ticket-key" -> {
- return HexFormat.of().formatHex(ledger.ticketKey());
-}
-case "in-use" -> {
+                return HexFormat.of().formatHex(ledger.ticketKey());
+            }
+            case "in-use" -> {
                 return Integer.toString(ledger.connectionsInUse());
             }
             default -> throw new IllegalArgumentException("Unknown command: " + text);

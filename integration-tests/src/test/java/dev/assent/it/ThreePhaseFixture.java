@@ -1,10 +1,9 @@
 package dev.assent.it;
 
-import dev.assent.protocol.threephase.TicketKey;
-import java.util.HexFormat;
 import dev.assent.fixtures.Ports;
 import dev.assent.protocol.fault.FaultPoint;
 import dev.assent.protocol.fault.FaultPoint.Side;
+import dev.assent.protocol.threephase.TicketKey;
 import dev.assent.samples.shop.DatabaseAddress;
 import dev.assent.sdk.Assent;
 import dev.assent.sdk.CommitProtocol;
@@ -19,6 +18,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

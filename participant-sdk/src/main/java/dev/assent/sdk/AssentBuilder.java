@@ -13,8 +13,8 @@ import dev.assent.sdk.internal.runtime.AssentRuntime;
 import dev.assent.sdk.internal.runtime.ClusterConnector;
 import dev.assent.sdk.internal.runtime.GuardedObserver;
 import dev.assent.sdk.internal.runtime.ResourceRegistry;
-import dev.assent.sdk.internal.runtime.RuntimeConfig.NamedDataSource;
 import dev.assent.sdk.internal.runtime.RuntimeConfig;
+import dev.assent.sdk.internal.runtime.RuntimeConfig.NamedDataSource;
 import dev.assent.sdk.internal.session.ClusterSession;
 import dev.assent.sdk.internal.session.GrpcVersionCheck;
 import dev.assent.sdk.internal.tcc.ContextValues;
@@ -380,7 +380,8 @@ public final class AssentBuilder {
         secondInstanceResources.clear();
         allowedStatements.clear();
         LOG.info("Completing in-doubt branches: resource={}, timeout={}", resource, timeout);
-        try (Assent temporary = observer(TransactionObserver.NONE).closeTimeout(Duration.ZERO).start()) {
+        try (Assent temporary =
+                observer(TransactionObserver.NONE).closeTimeout(Duration.ZERO).start()) {
             try {
                 temporary.awaitRecovered(timeout);
                 return true;

@@ -1,6 +1,5 @@
 package dev.assent.sdk;
 
-import dev.assent.protocol.threephase.TicketKey;
 import dev.assent.api.ClusterId;
 import dev.assent.api.InstanceId;
 import dev.assent.api.ResourceName;
@@ -19,6 +18,7 @@ import dev.assent.protocol.rpc.Answer;
 import dev.assent.protocol.rpc.Command;
 import dev.assent.protocol.rpc.Notice;
 import dev.assent.protocol.rpc.Request;
+import dev.assent.protocol.threephase.TicketKey;
 import dev.assent.sdk.internal.runtime.ClusterConnector;
 import dev.assent.sdk.internal.session.SessionIdentity;
 import dev.assent.sdk.internal.session.SessionListener;

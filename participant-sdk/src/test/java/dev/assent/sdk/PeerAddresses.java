@@ -28,7 +28,7 @@ final class PeerAddresses {
 
     void add(SessionIdentity identity) {
         identity.resources().forEach(resource -> byResource.put(resource, identity.peerAddress()));
-keys.putAll(identity.ticketKeys());
+        keys.putAll(identity.ticketKeys());
     }
 
     /** Returns the peer address of the resource, or an empty string if there is none. */

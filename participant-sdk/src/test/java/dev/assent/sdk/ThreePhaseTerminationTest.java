@@ -180,7 +180,8 @@ class ThreePhaseTerminationTest {
     private static int rows(TestService service) throws SQLException {
         try (Connection connection = service.pool.getConnection();
                 Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery("SELECT COUNT(*) FROM assent_acceptor WHERE xid <> 'ticket-key'")) {
+                ResultSet rows =
+                        statement.executeQuery("SELECT COUNT(*) FROM assent_acceptor WHERE xid <> 'ticket-key'")) {
             rows.next();
             return rows.getInt(1);
         }
@@ -348,7 +349,8 @@ class ThreePhaseTerminationTest {
     private static String row(TestService service) throws SQLException {
         try (Connection connection = service.pool.getConnection();
                 Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery("SELECT state FROM assent_acceptor WHERE xid <> 'ticket-key'")) {
+                ResultSet rows =
+                        statement.executeQuery("SELECT state FROM assent_acceptor WHERE xid <> 'ticket-key'")) {
             return rows.next() ? new String(rows.getBytes(1), StandardCharsets.US_ASCII) : "";
         }
     }
@@ -396,7 +398,7 @@ class ThreePhaseTerminationTest {
         try {
             PeerServiceGrpc.PeerServiceBlockingStub stub =
                     PeerServiceGrpc.newBlockingStub(channel).withDeadlineAfter(10, TimeUnit.SECONDS);
-            TicketKey otherKey = cluster.keyOf( new ResourceName("stock-db"));
+            TicketKey otherKey = cluster.keyOf(new ResourceName("stock-db"));
             request.setTicket(
                     ByteString.copyFrom(otherKey.ticket(xid, acceptors).bytes()));
             assertRefused(stub, request.build(), Status.Code.PERMISSION_DENIED);
@@ -404,7 +406,7 @@ class ThreePhaseTerminationTest {
             assertRefused(stub, request.build(), Status.Code.INVALID_ARGUMENT);
             assertThat(rows(services.get(0))).isZero();
 
-            TicketKey key = cluster.keyOf( asked);
+            TicketKey key = cluster.keyOf(asked);
             request.setInquire(3)
                     .setTicket(ByteString.copyFrom(key.ticket(xid, acceptors).bytes()));
             assertThat(stub.ask(request.build()).getAnswersCount()).isEqualTo(1);

@@ -16,7 +16,8 @@ final class AcceptorSetWriter {
         peers.byResource()
                 .forEach((resource, servers) -> written.addPeers(Peers.newBuilder()
                         .setResource(resource.value())
-                        .addAllAddresses(servers.addresses()).addAllIdentities(servers.identities())
+                        .addAllAddresses(servers.addresses())
+                        .addAllIdentities(servers.identities())
                         .setTicket(ByteString.copyFrom(servers.ticket().bytes()))));
         return written.build();
     }

@@ -52,7 +52,8 @@ final class SessionTable {
      * @param peer the instance as a 3PC peer
      * @return the replaced stream, or null
      */
-    synchronized @Nullable InstanceStream open(InstanceStream stream, Input.SessionOpened opened, PeerDirectory.Peer peer) {
+    synchronized @Nullable InstanceStream open(
+            InstanceStream stream, Input.SessionOpened opened, PeerDirectory.Peer peer) {
         peers.add(opened.instance(), peer);
         warnOfDuplicateName(opened);
         sessions.put(opened.instance(), opened);

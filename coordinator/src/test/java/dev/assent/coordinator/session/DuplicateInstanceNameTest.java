@@ -3,13 +3,13 @@ package dev.assent.coordinator.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 
-import java.util.Map;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.assent.api.InstanceId;
 import dev.assent.protocol.coordinator.Input;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +42,10 @@ class DuplicateInstanceNameTest {
 
     private InstanceStream open(String incarnation, String name) {
         InstanceStream stream = mock();
-        table.open(stream, new Input.SessionOpened(new InstanceId(incarnation), name, List.of()), new PeerDirectory.Peer("", "", Map.of()));
+        table.open(
+                stream,
+                new Input.SessionOpened(new InstanceId(incarnation), name, List.of()),
+                new PeerDirectory.Peer("", "", Map.of()));
         return stream;
     }
 }

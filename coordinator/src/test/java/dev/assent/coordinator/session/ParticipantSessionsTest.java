@@ -142,14 +142,21 @@ class ParticipantSessionsTest {
     @Test
     void joinIncludesPeerAddresses() throws Exception {
         connected("z9y8x7w6v5u4").welcome();
-ByteString stockKey = ByteString.copyFromUtf8("s".repeat(TicketKey.SIZE));
-ByteString ledgerKey = ByteString.copyFromUtf8("l".repeat(TicketKey.SIZE));
-// A key for a resource that the instance does not serve must not make it a peer of that resource.
-TestParticipant other = TestParticipant.connect(node.channel).send(TestParticipant.hello("b1b2b3b4b5b6").clearResources().addResources("stock").putTicketKeys("stock", stockKey).putTicketKeys("ledger", stockKey)
+        ByteString stockKey = ByteString.copyFromUtf8("s".repeat(TicketKey.SIZE));
+        ByteString ledgerKey = ByteString.copyFromUtf8("l".repeat(TicketKey.SIZE));
+        // A key for a resource that the instance does not serve must not make it a peer of that resource.
+        TestParticipant other = TestParticipant.connect(node.channel)
+                .send(TestParticipant.hello("b1b2b3b4b5b6")
+                        .clearResources()
+                        .addResources("stock")
+                        .putTicketKeys("stock", stockKey)
+                        .putTicketKeys("ledger", stockKey)
                         .setPeerAddress("stock-1:7200"));
         other.welcome();
         TestParticipant process = TestParticipant.connect(node.channel)
-                .send(TestParticipant.hello(ME.incarnation()).putTicketKeys("ledger", ledgerKey).setPeerAddress("[::1]:7201"));
+                .send(TestParticipant.hello(ME.incarnation())
+                        .putTicketKeys("ledger", ledgerKey)
+                        .setPeerAddress("[::1]:7201"));
         process.welcome();
         CommandSender sender = node.sessions.commandSender(1);
         BranchId stock = BranchId.parse("stock.b1b2b3b4b5b6.1");
@@ -177,7 +184,9 @@ TestParticipant other = TestParticipant.connect(node.channel).send(TestParticipa
                 assertThat(node.second.inputs()).contains(new Input.SessionClosed(stock.instance(), false)));
         sender.send(ME, join);
         sender.flush();
-        assertThat(process.next().getFrames(0).getElectorate().getPeersList()).extracting(Peers::getResource).containsExactly("ledger");
+        assertThat(process.next().getFrames(0).getElectorate().getPeersList())
+                .extracting(Peers::getResource)
+                .containsExactly("ledger");
     }
 
     @Test

@@ -1,8 +1,6 @@
 package dev.assent.protocol.threephase;
 
 import dev.assent.api.BranchId;
-import dev.assent.api.ClusterId;
-import dev.assent.api.ResourceName;
 import dev.assent.api.TransactionId;
 import java.nio.charset.StandardCharsets;
 import java.security.InvalidKeyException;

@@ -3,11 +3,10 @@ package dev.assent.protocol.threephase;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import java.util.HexFormat;
 import dev.assent.api.BranchId;
 import dev.assent.api.ClusterId;
-import dev.assent.api.ResourceName;
 import dev.assent.api.TransactionId;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +17,8 @@ class TicketKeyTest {
     private static final BranchId STOCK = BranchId.parse("stock.z9y8x7w6v5u4.1");
     private static final List<BranchId> BOTH = List.of(LEDGER, STOCK);
 
-    private final TicketKey key = new TicketKey(HexFormat.of().parseHex("38ca24bc955edc923f891c2f9c994e33febe9bb7c77ca0f9e26a1fd838c4f0fb"));
+    private final TicketKey key =
+            new TicketKey(HexFormat.of().parseHex("38ca24bc955edc923f891c2f9c994e33febe9bb7c77ca0f9e26a1fd838c4f0fb"));
 
     @Test
     void ticketIsValidForItsTransactionAndAcceptorsOnly() {
@@ -33,7 +33,8 @@ class TicketKeyTest {
     /** Otherwise a caller that is authorized for one resource could call all others. */
     @Test
     void ticketIsInvalidUnderAnotherKey() {
-        assertThat(new TicketKey(new byte[TicketKey.SIZE]).isValid(key.ticket(XID, BOTH), XID, BOTH)).isFalse();
+        assertThat(new TicketKey(new byte[TicketKey.SIZE]).isValid(key.ticket(XID, BOTH), XID, BOTH))
+                .isFalse();
         assertThatIllegalArgumentException().isThrownBy(() -> new TicketKey(new byte[1]));
     }
 

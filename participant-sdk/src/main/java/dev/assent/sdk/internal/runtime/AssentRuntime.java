@@ -31,8 +31,8 @@ import dev.assent.sdk.internal.concurrent.CallbackExecutor;
 import dev.assent.sdk.internal.concurrent.CoordinatorLink;
 import dev.assent.sdk.internal.concurrent.Core;
 import dev.assent.sdk.internal.concurrent.CoreDriver.Clocks;
-import dev.assent.sdk.internal.concurrent.KeyedExecutor.Lane;
 import dev.assent.sdk.internal.concurrent.KeyedExecutor;
+import dev.assent.sdk.internal.concurrent.KeyedExecutor.Lane;
 import dev.assent.sdk.internal.concurrent.MonotonicClock;
 import dev.assent.sdk.internal.concurrent.Timers;
 import dev.assent.sdk.internal.context.BranchConnectionProvider;
@@ -243,7 +243,8 @@ public final class AssentRuntime implements Assent {
                     resources.names(),
                     Optional.empty(),
                     "assent-java " + config.service(),
-                    peering.map(PeerNetwork::address).orElse(""), resources.ticketKeys(),
+                    peering.map(PeerNetwork::address).orElse(""),
+                    resources.ticketKeys(),
                     resources.names().stream()
                             .filter(name -> config.secondInstanceResources().contains(name.value()))
                             .toList());
@@ -338,7 +339,8 @@ public final class AssentRuntime implements Assent {
                     initiatorDriver, Optional.of(createBranchDriver(cluster, id, link, reporting)), Optional.empty());
         }
         BranchDriver branches = createBranchDriver(cluster, id, link, reporting);
-        AcceptorDriver acceptors = peering.get().join(new PeerAuthorization(cluster, resources.ticketKeys()), id, joined.get(), branches, reporting);
+        AcceptorDriver acceptors = peering.get()
+                .join(new PeerAuthorization(cluster, resources.ticketKeys()), id, joined.get(), branches, reporting);
         return new SessionDispatcher.Drivers(initiatorDriver, Optional.of(branches), Optional.of(acceptors));
     }
 

@@ -218,11 +218,11 @@ public final class ResourceRegistry implements AutoCloseable {
         });
     }
 
-    private void setUpAcceptors(
-            ResourceName name, AcceptorTable acceptors, boolean creates, List<String> problems) {
+    private void setUpAcceptors(ResourceName name, AcceptorTable acceptors, boolean creates, List<String> problems) {
         try {
             if (creates) {
-                acceptors.createTable(); ticketKeys.put(name, acceptors.ticketKey());
+                acceptors.createTable();
+                ticketKeys.put(name, acceptors.ticketKey());
             } else {
                 acceptors.inspect();
             }

@@ -300,7 +300,8 @@ final class NodeLink {
                 .setCluster(context.cluster().cluster().map(ClusterId::toString).orElse(""))
                 .setSoftware(identity.software())
                 .setPeerAddress(identity.peerAddress());
-identity.ticketKeys().forEach((resource, key) -> hello.putTicketKeys(resource.value(), ByteString.copyFrom(key.bytes())));
+        identity.ticketKeys()
+                .forEach((resource, key) -> hello.putTicketKeys(resource.value(), ByteString.copyFrom(key.bytes())));
         identity.resources().forEach(resource -> hello.addResources(resource.value()));
         identity.secondInstanceResources().forEach(resource -> hello.addSecondInstanceResources(resource.value()));
         return hello.build();

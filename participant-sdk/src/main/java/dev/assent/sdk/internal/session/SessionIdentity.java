@@ -30,7 +30,8 @@ public record SessionIdentity(
         List<ResourceName> resources,
         Optional<ClusterId> cluster,
         String software,
-        String peerAddress, Map<ResourceName, TicketKey> ticketKeys,
+        String peerAddress,
+        Map<ResourceName, TicketKey> ticketKeys,
         List<ResourceName> secondInstanceResources) {
     /** The maximum number of resources per process. */
     public static final int MAX_RESOURCES = 64;
@@ -39,7 +40,8 @@ public record SessionIdentity(
     private static final int MAX_SOFTWARE_LENGTH = 100;
 
     public SessionIdentity {
-        resources = List.copyOf(resources); ticketKeys = Map.copyOf(ticketKeys);
+        resources = List.copyOf(resources);
+        ticketKeys = Map.copyOf(ticketKeys);
         secondInstanceResources = List.copyOf(secondInstanceResources);
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException(

@@ -38,7 +38,7 @@ final class AcceptorRowCodec {
     private static final String NONE = "-";
     private static final String CALLER = "+ ";
     private static final String IDENTITIES = "= ";
-private static final int PEERS_FROM = 3;
+    private static final int PEERS_FROM = 3;
 
     private AcceptorRowCodec() {}
 
@@ -58,7 +58,9 @@ private static final int PEERS_FROM = 3;
             // Omit malformed addresses, which cannot be dialed and would corrupt the row when it is parsed.
             servers.addresses().stream().filter(AcceptorRowCodec::isPlain).forEach(words::add);
             lines.add(String.join(" ", words));
-if (!servers.identities().isEmpty()) { lines.add(IDENTITIES + resource + " " + String.join(" ", servers.identities())); }
+            if (!servers.identities().isEmpty()) {
+                lines.add(IDENTITIES + resource + " " + String.join(" ", servers.identities()));
+            }
         });
         row.callers().forEach((resource, address) -> {
             if (isPlain(address)) {
@@ -134,8 +136,10 @@ if (!servers.identities().isEmpty()) { lines.add(IDENTITIES + resource + " " + S
         for (String line : lines) {
             List<String> words = words(line);
             if (line.startsWith(IDENTITIES)) {
-                byResource.computeIfPresent(new ResourceName(words.get(1)), (resource, servers) ->
-                    new AcceptorAddresses.Servers(servers.addresses(), servers.ticket(), words.subList(2, words.size())));
+                byResource.computeIfPresent(
+                        new ResourceName(words.get(1)),
+                        (resource, servers) -> new AcceptorAddresses.Servers(
+                                servers.addresses(), servers.ticket(), words.subList(2, words.size())));
             } else if (!line.startsWith(CALLER)) {
                 AcceptorAddresses.Servers servers =
                         new AcceptorAddresses.Servers(words.subList(2, words.size()), new Ticket(words.get(1)));

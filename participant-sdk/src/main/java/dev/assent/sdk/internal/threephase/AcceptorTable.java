@@ -1,18 +1,18 @@
 package dev.assent.sdk.internal.threephase;
 
-import dev.assent.protocol.threephase.TicketKey;
-import java.security.SecureRandom;
 import dev.assent.api.ClusterId;
 import dev.assent.api.ResourceName;
 import dev.assent.api.TransactionId;
 import dev.assent.protocol.branch.BranchRef;
 import dev.assent.protocol.threephase.AcceptorState;
+import dev.assent.protocol.threephase.TicketKey;
 import dev.assent.sdk.internal.jdbc.JdbcResource;
 import dev.assent.sdk.internal.jdbc.TableProbe;
 import dev.assent.sdk.internal.jdbc.pool.InternalPool;
 import dev.assent.sdk.internal.jdbc.sql.BranchRows;
 import dev.assent.sdk.spi.dialect.AcceptorSql;
 import dev.assent.sdk.spi.dialect.Dialect;
+import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -1,16 +1,14 @@
 package dev.assent.sdk.internal.threephase;
 
-import dev.assent.protocol.threephase.AcceptorAddresses;
-import java.util.List;
-import java.util.Map;
 import dev.assent.api.ClusterId;
 import dev.assent.api.ResourceName;
+import dev.assent.protocol.threephase.AcceptorAddresses;
 import dev.assent.protocol.threephase.AcceptorState;
 import dev.assent.protocol.threephase.LocalBranchStatus;
 import dev.assent.protocol.threephase.Proposal;
 import dev.assent.protocol.threephase.TicketKey;
-import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.List;
+import java.util.Map;
 
 /**
  * Authorizes peer requests to the branches of this process. The peer must always present a valid ticket, because even a
@@ -30,8 +28,8 @@ public record PeerAuthorization(ClusterId cluster, Map<ResourceName, TicketKey> 
     void check(PeerRequest request) {
         TicketKey key = keys.get(request.branch().branch().resource());
         boolean isAuthorized = request.branch().xid().cluster().equals(cluster)
-                && key != null && key
-                        .isValid(request.ticket(), request.branch().xid(), request.acceptors());
+                && key != null
+                && key.isValid(request.ticket(), request.branch().xid(), request.acceptors());
         if (!isAuthorized) {
             throw refused(request);
         }

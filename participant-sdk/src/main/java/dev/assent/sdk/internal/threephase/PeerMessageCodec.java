@@ -47,7 +47,8 @@ final class PeerMessageCodec {
                 request.getAcceptorsList().stream().map(BranchId::parse).toList(),
                 Ticket.of(request.getTicket().toByteArray()),
                 request.getCallerAddress(),
-                input(request), callerIdentity);
+                input(request),
+                callerIdentity);
     }
 
     private static AcceptorInput input(AskRequest request) {

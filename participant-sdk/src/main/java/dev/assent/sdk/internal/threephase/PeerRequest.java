@@ -26,9 +26,16 @@ public record PeerRequest(
         List<BranchId> acceptors,
         Ticket ticket,
         String callerAddress,
-        AcceptorInput input, String callerIdentity) {
+        AcceptorInput input,
+        String callerIdentity) {
     /** Creates a request to send. */
-    public PeerRequest(BranchRef branch, BranchId caller, List<BranchId> acceptors, Ticket ticket, String callerAddress, AcceptorInput input) {
+    public PeerRequest(
+            BranchRef branch,
+            BranchId caller,
+            List<BranchId> acceptors,
+            Ticket ticket,
+            String callerAddress,
+            AcceptorInput input) {
         this(branch, caller, acceptors, ticket, callerAddress, input, "");
     }
 
@@ -43,7 +50,9 @@ public record PeerRequest(
         check(callerIndex >= 0, caller + " is not one of the acceptors");
         check(acceptors.contains(branch.branch()), branch.branch() + " is not one of the acceptors");
         check(!caller.equals(branch.branch()), "a branch must not send a peer request to itself");
-        if (!callerAddress.isEmpty()) { AcceptorAddresses.checkedAddress(callerAddress); }
+        if (!callerAddress.isEmpty()) {
+            AcceptorAddresses.checkedAddress(callerAddress);
+        }
         if (input instanceof AcceptorInput.Inquire || input instanceof AcceptorInput.Propose) {
             checkBallot(ballotOf(input), quorums, callerIndex);
         } else {

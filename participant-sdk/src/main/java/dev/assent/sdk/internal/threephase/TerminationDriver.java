@@ -260,7 +260,10 @@ final class TerminationDriver {
         // A failed request is treated like a lost response.
         CompletableFuture<Void> unused = peerAccess
                 .peers()
-                .ask(request, new PeerClient.Target(addresses, servers.get().identities()), Duration.ofNanos(ask.withinNanos()))
+                .ask(
+                        request,
+                        new PeerClient.Target(addresses, servers.get().identities()),
+                        Duration.ofNanos(ask.withinNanos()))
                 .thenAccept(answered);
     }
 

@@ -19,7 +19,6 @@ import dev.assent.protocol.threephase.AcceptorInput;
 import dev.assent.protocol.threephase.AcceptorState;
 import dev.assent.protocol.threephase.LocalBranchStatus;
 import dev.assent.protocol.threephase.TerminationTimeouts;
-import dev.assent.protocol.threephase.TicketKey;
 import dev.assent.protocol.time.Backoff;
 import dev.assent.sdk.internal.concurrent.CoordinatorLink;
 import dev.assent.sdk.internal.concurrent.CoreDriver;
@@ -99,9 +98,8 @@ class AcceptorDriverTest {
             requests.add(question);
             return answer.copy();
         };
-        PeerAuthorization admission = new PeerAuthorization(
-                PeerRequestFixtures.CLUSTER,
-                Map.of(name, PeerRequestFixtures.KEY));
+        PeerAuthorization admission =
+                new PeerAuthorization(PeerRequestFixtures.CLUSTER, Map.of(name, PeerRequestFixtures.KEY));
         driverFactory = times -> new AcceptorDriver(
                 new AcceptorDriver.Config(
                         new InstanceId("8c2p4m9q1z5t"), admission, peers, "", times, 20 * MILLI, FaultHook.NONE),

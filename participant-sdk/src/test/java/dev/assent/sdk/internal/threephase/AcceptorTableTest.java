@@ -270,7 +270,11 @@ class AcceptorTableTest {
     void rowsRoundTrip() {
         Ticket ticket = Ticket.of(new byte[Ticket.SIZE]);
         AcceptorAddresses peers = new AcceptorAddresses(new TreeMap<>(Map.of(
-                JdbcFixture.RESOURCE, new AcceptorAddresses.Servers(List.of("10.0.0.7:7300", "[::1]:7300"), ticket, List.of("spiffe://shop/service/a", "spiffe://shop/service/b")))));
+                JdbcFixture.RESOURCE,
+                new AcceptorAddresses.Servers(
+                        List.of("10.0.0.7:7300", "[::1]:7300"),
+                        ticket,
+                        List.of("spiffe://shop/service/a", "spiffe://shop/service/b")))));
         for (AcceptorState state : List.of(
                 AcceptorState.REFUSED,
                 new AcceptorState.Decided(Decision.ABORT),

@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.assent.protocol.threephase.AcceptorAddresses;
-import java.util.function.Function;
-import java.util.TreeMap;
-import java.util.Map;
-import java.util.List;
 import dev.assent.protocol.threephase.AcceptorInput;
 import dev.assent.protocol.threephase.AcceptorState;
 import dev.assent.protocol.threephase.LocalBranchStatus;
 import dev.assent.protocol.threephase.Proposal;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class PeerAuthorizationTest {
@@ -31,9 +31,12 @@ class PeerAuthorizationTest {
     @Test
     void callerMustHaveAnIdentityThatIsListedForItsBranch() {
         PeerRequest sent = PeerRequestFixtures.fromStock(new AcceptorInput.Inquire(3));
-        AcceptorRow row = row(Proposal.FIRST).withPeers(new AcceptorAddresses(new TreeMap<>(Map.of(
-                PeerRequestFixtures.ORDERS.resource(), new AcceptorAddresses.Servers(List.of("a:1"), sent.ticket(), List.of("id:orders")),
-                PeerRequestFixtures.STOCK.resource(), new AcceptorAddresses.Servers(List.of("b:1"), sent.ticket(), List.of("id:stock"))))));
+        AcceptorRow row = row(Proposal.FIRST)
+                .withPeers(new AcceptorAddresses(new TreeMap<>(Map.of(
+                        PeerRequestFixtures.ORDERS.resource(),
+                                new AcceptorAddresses.Servers(List.of("a:1"), sent.ticket(), List.of("id:orders")),
+                        PeerRequestFixtures.STOCK.resource(),
+                                new AcceptorAddresses.Servers(List.of("b:1"), sent.ticket(), List.of("id:stock"))))));
         Function<String, AcceptorRow> askAs = identity -> PeerAuthorization.checkAgainstRow(
                 PeerMessageCodec.read(PeerMessageCodec.write(sent), identity), row, LocalBranchStatus.PREPARED);
 

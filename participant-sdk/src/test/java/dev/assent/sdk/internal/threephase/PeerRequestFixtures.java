@@ -21,7 +21,7 @@ public final class PeerRequestFixtures {
     static final BranchId ORDERS = new BranchId(new ResourceName("orders-db"), new InstanceId("7c2p4m9q1z5t"), 1);
     static final BranchId STOCK = new BranchId(new ResourceName("stock-db"), new InstanceId("7c2p4m9q1z5u"), 1);
     static final TicketKey KEY = new TicketKey(new byte[TicketKey.SIZE]);
-static final List<BranchId> ACCEPTORS = List.of(ORDERS, STOCK);
+    static final List<BranchId> ACCEPTORS = List.of(ORDERS, STOCK);
 
     private PeerRequestFixtures() {}
 

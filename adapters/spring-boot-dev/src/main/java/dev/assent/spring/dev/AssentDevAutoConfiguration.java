@@ -1,5 +1,6 @@
 package dev.assent.spring.dev;
 
+import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.core.type.AnnotatedTypeMetadata;
@@ -49,8 +50,12 @@ public final class AssentDevAutoConfiguration {
     EmbeddedCoordinator assentDevCoordinator(
             AssentDevProperties properties, ListableBeanFactory beans, ObjectProvider<LoggingSystem> logging)
             throws InterruptedException {
-        for (String name : beans.getBeanNamesForAnnotation(SpringBootConfiguration.class)) {
-            refuseIfPackaged(ClassUtils.getUserClass(Objects.requireNonNull(beans.getType(name))));
+        for (String name : beans.getBeanDefinitionNames()) {
+            // Do not initialize factory beans: they may need the data source, which needs this bean.
+            Class<?> type = beans.getType(name, false);
+            if (type != null && AnnotatedElementUtils.hasAnnotation(type, SpringBootConfiguration.class)) {
+                refuseIfPackaged(ClassUtils.getUserClass(type));
+            }
         }
         logging.ifAvailable(AssentDevAutoConfiguration::silenceRaft);
         int port = properties.port();
@@ -66,7 +71,7 @@ public final class AssentDevAutoConfiguration {
     }
 
     /** A deployment that forgot its coordinators must not keep decisions on one node that no operator knows about. */
-    static void refuseIfPackaged(Class<?> application) {
+    private static void refuseIfPackaged(Class<?> application) {
         URL location = application.getResource("/" + application.getName().replace('.', '/') + ".class");
         if (location == null || !location.getProtocol().equals("file") || location.getPath().matches(".*/(BOOT|WEB)-INF/.*")) {
             throw new InvalidConfigurationPropertyValueException(

@@ -3,6 +3,13 @@ package dev.assent.spring.dev;
 import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.nio.file.Files;
+import java.net.URL;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import java.net.URLClassLoader;
+import java.util.jar.JarOutputStream;
+import java.util.jar.JarEntry;
 import java.util.List;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -89,11 +96,24 @@ class EmbeddedCoordinatorTest {
         runner().withPropertyValues(property).run(context -> assertThat(context).doesNotHaveBean(EmbeddedCoordinator.class));
     }
 
+    @SpringBootConfiguration(proxyBeanMethods = false)
+    static class Packaged {}
+
     @Test
-    void packagedApplicationIsRefused() {
-        // Any class from a jar can stand for the application's class.
-        assertThatThrownBy(() -> AssentDevAutoConfiguration.refuseIfPackaged(SpringApplication.class))
-                .isInstanceOf(InvalidConfigurationPropertyValueException.class);
+    void packagedApplicationIsRefused(@TempDir Path build) throws Exception {
+        String entry = Packaged.class.getName().replace('.', '/') + ".class";
+        Path jar = build.resolve("application.jar");
+        try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar))) {
+            out.putNextEntry(new JarEntry(entry));
+            out.write(new ClassPathResource(entry).getContentAsByteArray());
+        }
+        try (FilteredClassLoader libraries = new FilteredClassLoader(
+                        name -> name.equals(entry) || name.equals(Packaged.class.getName()));
+                URLClassLoader loader = new URLClassLoader(new URL[] {jar.toUri().toURL()}, libraries)) {
+            runner().withBean(loader.loadClass(Packaged.class.getName()))
+                    .run(context -> assertThat(context.getStartupFailure())
+                            .hasRootCauseInstanceOf(InvalidConfigurationPropertyValueException.class));
+        }
     }
 
     private ApplicationContextRunner runner() {

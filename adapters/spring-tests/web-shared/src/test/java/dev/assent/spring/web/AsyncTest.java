@@ -2,6 +2,7 @@ package dev.assent.spring.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import org.springframework.transaction.annotation.Transactional;
 import org.springframework.boot.test.system.CapturedOutput;
 import dev.assent.sdk.GlobalTransaction;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +31,7 @@ class AsyncTest extends CallerTestBase {
 
         @Async
         @GlobalTransactional
+        @Transactional
         public CompletableFuture<Boolean> annotated(Runnable work) {
             work.run();
             return CompletableFuture.completedFuture(GlobalTransaction.current().isPresent());

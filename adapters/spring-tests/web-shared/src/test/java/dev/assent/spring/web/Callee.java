@@ -1,5 +1,7 @@
 package dev.assent.spring.web;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import org.springframework.http.ResponseEntity;
 import io.grpc.MethodDescriptor;
 
 import org.springframework.web.server.ResponseStatusException;
@@ -39,6 +41,8 @@ import org.springframework.security.config.Customizer;
 @EnableFeignClients(clients = Callee.Shipping.class)
 @Import({Callee.Entries.class, ServletRequestsTest.Endpoints.class})
 class Callee {
+    static final AtomicInteger FLAKY_REQUESTS = new AtomicInteger();
+
     static final MethodDescriptor<String, String> ADD_BY_GRPC = MethodDescriptor.newBuilder(new Text(), new Text())
             .setType(MethodDescriptor.MethodType.UNARY)
             .setFullMethodName("Entries/Add")
@@ -78,6 +82,13 @@ class Callee {
             return jdbc.queryForList("SELECT id FROM entry WHERE id = ?", String.class, id).stream()
                     .findFirst()
                     .orElseThrow(() -> new ResponseStatusException(HttpStatus.NOT_FOUND));
+        }
+
+        /** Writes an entry, and responds to every other request with a status that the caller retries. */
+        @PostMapping("/flaky")
+        ResponseEntity<String> addAndFailOnce() {
+            int request = FLAKY_REQUESTS.incrementAndGet();
+            return ResponseEntity.status(request % 2 == 1 ? 503 : 200).body(add("flaky" + request));
         }
 
         @GetMapping("/in-transaction")

@@ -2,6 +2,11 @@ package dev.assent.spring.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.test.context.junit.jupiter.SpringExtension;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.springframework.web.client.RestClient;
 import dev.assent.sdk.Assent;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -27,11 +32,23 @@ import dev.assent.sdk.TransactionAbortedException;
             "assent.http.max-response-size=4KB",
             "assent.transaction.timeout=2m",
             "spring.cloud.openfeign.circuitbreaker.enabled=true",
+            "spring.cloud.loadbalancer.retry.retryable-status-codes=503",
             "spring.cloud.loadbalancer.retry.retry-on-all-operations=true",
             "resilience4j.timelimiter.configs.default.timeout-duration=2m"
         })
 @AutoConfigureAssent(nodes = 1)
 abstract class CallerTestBase {
+    /** Stops the services after the last test. At JVM exit, they would wait for a database that is already stopping. */
+    @RegisterExtension
+    @SuppressWarnings("deprecation") // the JUnit of Boot 3.5 closes only this type
+    static final BeforeEachCallback CLOSER = test -> {
+        ConfigurableApplicationContext services =
+                (ConfigurableApplicationContext) SpringExtension.getApplicationContext(test);
+        test.getRoot()
+                .getStore(ExtensionContext.Namespace.GLOBAL)
+                .put(CallerTestBase.class, (ExtensionContext.Store.CloseableResource) services::close);
+    };
+
     @Autowired
     Assent assent;
 

@@ -129,6 +129,13 @@ class ClientsTest extends CallerTestBase {
     }
 
     @Test
+    void loadBalancerRetryOfARequestThatDidWorkAborts() {
+        RestTemplate template = context.getBean("balancedTemplate", RestTemplate.class);
+        assertAborts(tx -> template.postForLocation("http://stock/flaky", null));
+        assertThat(Callee.FLAKY_REQUESTS).hasValue(2);
+    }
+
+    @Test
     void callAndStatementInAReactorOperatorTakePart() {
         String url = shipping + "/entries/{id}";
         assertTakesPart(id -> post(webClient, url, id + "-first")

@@ -59,9 +59,10 @@ final class ShardMeters implements ShardObserver, TransactionHistory.Listener {
     private List<Counter> outcomes(Tags tags) {
         String name = NodeMonitor.PREFIX + "transactions";
         List<Counter> counters = new ArrayList<>();
-        counters.add(registry.counter(name, tags.and("outcome", "committed", "cause", "none")));
+        // MeterRegistry.counter(String, Tags) is missing in the Micrometer of Spring Boot 3.5, which can embed a node.
+        counters.add(Counter.builder(name).tags(tags.and("outcome", "committed", "cause", "none")).register(registry));
         for (AbortReason reason : AbortReason.values()) {
-            counters.add(registry.counter(name, tags.and("outcome", "aborted", "cause", label(reason))));
+            counters.add(Counter.builder(name).tags(tags.and("outcome", "aborted", "cause", label(reason))).register(registry));
         }
         return counters;
     }

@@ -113,8 +113,6 @@
     <datasource-proxy.version>1.11.1</datasource-proxy.version>
     <p6spy.version>3.9.1</p6spy.version>
     <servlet.version>6.0.0</servlet.version>
-    <spring-boot.version>3.5.16</spring-boot.version>
-    <spring-grpc.version>0.12.0</spring-grpc.version>
 
     <!-- Build -->
     <protobuf-plugin.version>3.10.3</protobuf-plugin.version>
@@ -468,39 +466,9 @@
         <version>${spring.version}</version>
       </dependency>
       <dependency>
-        <groupId>org.springframework.boot</groupId>
-        <artifactId>spring-boot</artifactId>
-        <version>${spring-boot.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.springframework.boot</groupId>
-        <artifactId>spring-boot-autoconfigure</artifactId>
-        <version>${spring-boot.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.springframework.boot</groupId>
-        <artifactId>spring-boot-starter-jdbc</artifactId>
-        <version>${spring-boot.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.springframework.boot</groupId>
-        <artifactId>spring-boot-starter-web</artifactId>
-        <version>${spring-boot.version}</version>
-      </dependency>
-      <dependency>
         <groupId>jakarta.servlet</groupId>
         <artifactId>jakarta.servlet-api</artifactId>
         <version>${servlet.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.springframework.grpc</groupId>
-        <artifactId>spring-grpc-core</artifactId>
-        <version>${spring-grpc.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.springframework.grpc</groupId>
-        <artifactId>spring-grpc-spring-boot-autoconfigure</artifactId>
-        <version>${spring-grpc.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.assent</groupId>
@@ -774,6 +742,7 @@
         <module>adapters/spring-boot-test</module>
         <module>adapters/spring-tests/boot4</module>
         <module>adapters/spring-tests/boot3</module>
+        <module>adapters/spring-tests/oldest</module>
         <module>adapters/spring-tests/web-boot4</module>
         <module>adapters/spring-tests/web-boot3</module>
       </modules>

@@ -191,9 +191,6 @@ class DocsTest {
         Set<String> ours = versions(ROOT.resolve("pom.xml"));
         Set<String> shown = versions(ROOT.resolve("samples/src/main/start/pom.xml"));
         assertThat(shown).hasSizeGreaterThan(3).isSubsetOf(ours);
-        assertThat(versions(ROOT.resolve("samples/src/test/start/spring.xml")))
-                .hasSizeGreaterThan(3)
-                .isSubsetOf(ours);
         Matcher own = Pattern.compile("<artifactId>assent</artifactId>\\s+<version>([^<]+)<")
                 .matcher(read(ROOT.resolve("pom.xml")));
         assertThat(own.find()).isTrue();

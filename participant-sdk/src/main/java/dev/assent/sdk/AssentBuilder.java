@@ -1,6 +1,7 @@
 package dev.assent.sdk;
 
 import dev.assent.proto.tls.TlsFiles;
+import dev.assent.proto.tls.TlsMaterial;
 import dev.assent.proto.tls.TlsSource;
 import dev.assent.protocol.threephase.TerminationTimeouts;
 import dev.assent.sdk.internal.fault.FaultHook;
@@ -13,8 +14,8 @@ import dev.assent.sdk.internal.runtime.AssentRuntime;
 import dev.assent.sdk.internal.runtime.ClusterConnector;
 import dev.assent.sdk.internal.runtime.GuardedObserver;
 import dev.assent.sdk.internal.runtime.ResourceRegistry;
-import dev.assent.sdk.internal.runtime.RuntimeConfig;
 import dev.assent.sdk.internal.runtime.RuntimeConfig.NamedDataSource;
+import dev.assent.sdk.internal.runtime.RuntimeConfig;
 import dev.assent.sdk.internal.session.ClusterSession;
 import dev.assent.sdk.internal.session.GrpcVersionCheck;
 import dev.assent.sdk.internal.tcc.ContextValues;
@@ -28,8 +29,11 @@ import dev.assent.sdk.tcc.ArgumentCodec;
 import dev.assent.sdk.tcc.TccContext;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -38,6 +42,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -166,6 +171,26 @@ public final class AssentBuilder {
      */
     public AssentBuilder tls(Path directory) {
         this.tls = Optional.of(TlsFiles.in(directory));
+        return this;
+    }
+
+    /**
+     * Enables mutual TLS like {@link #tls(Path)}, with key material from another source, such as a key store. The SDK
+     * calls both suppliers for each new connection, on its own threads. If a supplier throws, that connection fails.
+     *
+     * @param own supplies this service's private key and certificate chain
+     * @param authorities supplies the trusted certificate authorities
+     */
+    public AssentBuilder tls(Callable<KeyStore.PrivateKeyEntry> own, Callable<List<X509Certificate>> authorities) {
+        this.tls = Optional.of(() -> {
+            try {
+                KeyStore.PrivateKeyEntry entry = own.call();
+                List<X509Certificate> chain = Arrays.stream(entry.getCertificateChain()).map(X509Certificate.class::cast).toList();
+                return new TlsMaterial(chain, entry.getPrivateKey(), authorities.call());
+            } catch (Exception e) {
+                throw new IOException(e.getMessage(), e);
+            }
+        });
         return this;
     }
 

@@ -1,5 +1,6 @@
 package dev.assent.spring;
 
+import java.util.Objects;
 import dev.assent.sdk.Assent;
 import dev.assent.sdk.AssentBuilder;
 import dev.assent.sdk.CommitProtocol;
@@ -106,8 +107,13 @@ final class AssentFactory {
                 .closeTimeout(properties.closeTimeout())
                 .observer(observer);
         Optional.ofNullable(properties.instanceName()).ifPresent(builder::instanceName);
-        peerAddress().ifPresent(builder::threePhaseCommit);
-        //SSL
+        AssentProperties.ThreePhase peer = properties.threePhase();
+        if (peer.address() != null || peer.advertisedAddress() != null || properties.transaction().protocol() == CommitProtocol.THREE_PHASE) {
+            builder.threePhaseCommit(Objects.requireNonNullElse(peer.address(), ":0"), Objects.requireNonNullElse(peer.advertisedAddress(), ""));
+        }
+        Optional.ofNullable(properties.ssl().bundle())
+                .map(name -> new SslBundleKeys(beans.getBean(SslBundles.class), name))
+                .ifPresent(keys -> builder.tls(keys::own, keys::authorities));
         pools.forEach(pool -> add(builder, pool));
         beans.getBeanProvider(AssentBuilderCustomizer.class)
                 .orderedStream()
@@ -124,21 +130,6 @@ final class AssentFactory {
         }
         if (properties.secondInstance() == AssentProperties.SecondInstance.ALLOW) {
             builder.allowSecondInstance(pool.resource());
-        }
-    }
-
-    private Optional<String> peerAddress() {
-        String address = properties.threePhase().address();
-        if (address != null || properties.transaction().protocol() == CommitProtocol.TWO_PHASE) {
-            return Optional.ofNullable(address);
-        }
-        try {
-            InetAddress host = cluster.development() ? InetAddress.getLoopbackAddress() : InetAddress.getLocalHost();
-            String literal = host.getHostAddress();
-            return Optional.of((literal.contains(":") ? "[" + literal + "]" : literal) + ":0");
-        } catch (UnknownHostException e) {
-            throw invalid(List.of(
-                    "Could not find the address of this host: " + e.getMessage() + ". Set assent.three-phase.address."));
         }
     }
 }

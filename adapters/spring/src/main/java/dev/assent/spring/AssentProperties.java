@@ -88,10 +88,11 @@ public record AssentProperties(
     /**
      * The settings of three-phase commit.
      *
-     * @param address The host:port at which other participants reach this instance. Setting it enables participation.
-     *     If only the protocol is set, the default is this host's address and a free port.
+     * @param address The host:port or :port at which this instance listens for other participants. Setting it enables
+     *     participation. By default, a free port at the address that reaches the coordinators.
+     * @param advertisedAddress The host:port at which other participants reach this instance, behind address translation.
      */
-    public record ThreePhase(@Nullable String address) {}
+    public record ThreePhase(@Nullable String address, @Nullable String advertisedAddress) {}
 
     /**
      * The settings of recovery at startup.

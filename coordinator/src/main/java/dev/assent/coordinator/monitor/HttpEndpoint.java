@@ -9,9 +9,8 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelFutureListener;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.SimpleChannelInboundHandler;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.socket.SocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -48,6 +47,7 @@ import org.slf4j.LoggerFactory;
  * seconds. At the connection limit, the address with the most connections loses its oldest. Refusing the new connection
  * instead would let idle connections block the probe. Scrapes within half a second share one result.
  */
+@SuppressWarnings("deprecation") // an embedded node may run on a gRPC version without Netty 4.2
 public final class HttpEndpoint implements AutoCloseable {
     /** The maximum number of open connections. */
     static final int MAX_CONNECTIONS = (int) Math.min(128, FileDescriptors.limit() / 16);
@@ -59,8 +59,8 @@ public final class HttpEndpoint implements AutoCloseable {
     /** The content type of Prometheus's text format, which also suits the other responses. */
     private static final String TEXT = "text/plain; version=0.0.4; charset=utf-8";
 
-    private final EventLoopGroup thread = new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("assent-http", true), NioIoHandler.newFactory());
+    private final EventLoopGroup thread = new NioEventLoopGroup(
+            1, new DefaultThreadFactory("assent-http", true));
     private final BooleanSupplier isReady;
     private final Supplier<String> metrics;
 

@@ -18,8 +18,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
@@ -40,6 +39,7 @@ import org.slf4j.LoggerFactory;
  * The node's gRPC server. Calls run on its single I/O thread, because they only enqueue work for a shard. Admin calls
  * block on disk I/O and get a separate thread. Only this class and its connection handlers depend on Netty.
  */
+@SuppressWarnings("deprecation") // an embedded node may run on a gRPC version without Netty 4.2
 public final class ClientServer {
     private static final long KILL_TIMEOUT_MILLIS = 1_000;
     private static final long HEALTH_MILLIS = 500;
@@ -68,8 +68,8 @@ public final class ClientServer {
     private static final DecompressorRegistry UNCOMPRESSED =
             DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false);
 
-    private final EventLoopGroup boss = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    private final EventLoopGroup worker = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final EventLoopGroup boss = new NioEventLoopGroup(1);
+    private final EventLoopGroup worker = new NioEventLoopGroup(1);
     private final ExecutorService admin = Executors.newSingleThreadExecutor(work -> {
         Thread thread = new Thread(work, "assent-admin");
         thread.setDaemon(true);

@@ -84,7 +84,8 @@ public final class TestServers {
                 .properties(
                         "spring.application.name=" + name,
                         "assent.coordinators=" + cluster().addresses(),
-                        "server.address=127.0.0.1",
+                        "assent.begin-timeout=60s",
+"server.address=127.0.0.1",
                         "server.port=0",
                         "spring.main.banner-mode=off",
                         "spring.flyway.enabled=false",

@@ -1,46 +1,46 @@
 package dev.assent.spring.web;
 
-import org.springframework.web.server.WebFilter;
+import dev.assent.sdk.Assent;
+import dev.assent.sdk.servlet.GlobalTransactionFilter;
+import dev.assent.spring.ConditionalOnAssent;
+import dev.assent.spring.StartupSummary;
+import io.github.resilience4j.spring6.fallback.FallbackExecutor;
+import io.grpc.ClientInterceptor;
+import io.grpc.ServerInterceptor;
 import io.micrometer.context.ContextRegistry;
 import jakarta.servlet.Filter;
-import io.grpc.ServerInterceptor;
-import reactor.core.publisher.Hooks;
-import org.springframework.util.function.SingletonSupplier;
+import java.util.Map;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.context.annotation.Role;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.boot.web.servlet.FilterRegistrationBean;
+import org.springframework.cloud.client.circuitbreaker.CircuitBreakerFactory;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClientSpecification;
-import io.grpc.ClientInterceptor;
-import dev.assent.sdk.servlet.GlobalTransactionFilter;
-import org.springframework.core.env.Environment;
+import org.springframework.cloud.openfeign.FeignClientSpecification;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Role;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
+import org.springframework.core.env.Environment;
 import org.springframework.grpc.client.GlobalClientInterceptor;
 import org.springframework.grpc.server.GlobalServerInterceptor;
-import org.slf4j.LoggerFactory;
-import dev.assent.spring.StartupSummary;
-import org.springframework.boot.web.servlet.FilterRegistrationBean;
-import dev.assent.spring.ConditionalOnAssent;
-import org.springframework.cloud.openfeign.FeignClientSpecification;
-import org.springframework.core.Ordered;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.beans.factory.BeanFactory;
-import dev.assent.sdk.Assent;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
-import org.springframework.web.servlet.HandlerExceptionResolver;
-import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.cloud.client.circuitbreaker.CircuitBreakerFactory;
-import io.github.resilience4j.spring6.fallback.FallbackExecutor;
-import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
-import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.context.annotation.Import;
-import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.client.RestClient;
-import org.springframework.context.annotation.Configuration;
 import org.springframework.web.reactive.function.client.WebClient;
-import org.springframework.core.annotation.Order;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import java.util.Map;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.web.server.WebFilter;
+import org.springframework.web.servlet.HandlerExceptionResolver;
+import reactor.core.publisher.Hooks;
 
 /**
  * Carries global transactions across the servers and clients that are on the class path. No bean here depends on
@@ -198,6 +198,7 @@ public class AssentWebAutoConfiguration {
     }
 
     /** Configures the context that Spring Cloud LoadBalancer creates for each called service. */
+    @ConditionalOnClass(LoadBalancerClientSpecification.class)
     static class EachService {
         @Bean
         static BeanPostProcessor assentAffinityPostProcessor() {

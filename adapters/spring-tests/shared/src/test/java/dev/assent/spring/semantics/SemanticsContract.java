@@ -4,6 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import org.springframework.util.LinkedMultiValueMap;
+import org.springframework.util.MultiValueMap;
+import java.util.concurrent.CompletableFuture;
+import java.net.URI;
+import dev.assent.sdk.http.OutgoingCall;
+import dev.assent.sdk.spi.FrameworkSupport;
+import dev.assent.sdk.Assent;
 import dev.assent.api.AbortReason;
 import dev.assent.sdk.GlobalTransaction;
 import dev.assent.sdk.TransactionAbortedException;
@@ -277,6 +284,46 @@ abstract class SemanticsContract {
     void globalAbortRunsOnlyTheAfterRollbackListener() {
         aborted(in::global, () -> in.local(() -> placed("a")));
         awaitEvents("rollback a sees []");
+    }
+
+    @Test
+    void listenersOfACalledServiceWaitForTheCallersOutcome() {
+        aborted(in::global, () -> called(() -> in.local(() -> placed("a"))));
+        awaitEvents("rollback a sees []");
+        events.clear();
+
+        in.global(() -> {
+            called(() -> in.local(() -> placed("b")));
+            assertThat(events).isEmpty();
+        });
+        awaitEvents("commit b sees [b]");
+    }
+
+    @Test
+    void rollbackInACalledServiceAbortsItsCaller() {
+        assertThatThrownBy(() -> in.global(() -> {
+                    insert("a");
+                    called(() -> template(Propagation.REQUIRED, TransactionStatus::setRollbackOnly));
+                }))
+                .isInstanceOf(TransactionAbortedException.class);
+        assertThat(rows()).isEmpty();
+    }
+
+    /** Runs a handler as the callee of a remote call, on another thread. */
+    private void called(Runnable handler) {
+        FrameworkSupport support = context.getBean(Assent.class).frameworkSupport();
+        OutgoingCall call = support.outgoingCall("POST", URI.create("http://127.0.0.1/item"));
+        MultiValueMap<String, String> request = new LinkedMultiValueMap<>();
+        MultiValueMap<String, String> response = new LinkedMultiValueMap<>();
+        request.setAll(call.headers());
+        int status = CompletableFuture.supplyAsync(() -> support.incomingCall("POST /item", request::get)
+                        .run(response::add, () -> {
+                            handler.run();
+                            return 200;
+                        })
+                        .status())
+                .join();
+        call.completed(status, response::get);
     }
 
     @Test

@@ -178,9 +178,7 @@ class StartupTest {
         try (var context = Applications.named("three", Checkout.class)
                 .properties(TestServers.newDatabase(Applications.ITEMS).properties())
                 .properties(
-                        "assent.transaction.protocol=three-phase",
-                        "assent.three-phase.address=127.0.0.1:0",
-                        "assent.development=true")
+                        "assent.transaction.protocol=three-phase")
                 .run()) {
             Checkout checkout = context.getBean(Checkout.class);
             checkout.buy("a");

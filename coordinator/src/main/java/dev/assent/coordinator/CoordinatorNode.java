@@ -464,7 +464,7 @@ public final class CoordinatorNode implements AutoCloseable {
         }
 
         @Override
-        public CompletableFuture<Boolean> transfer(int shard, NodeId to) {
+        public CompletableFuture<Integer> transfer(int shard, NodeId to) {
             return Objects.requireNonNull(initialized).transfer(shard, to);
         }
 

@@ -29,13 +29,17 @@ final class LeadershipHandover {
         this.timeout = timeout;
     }
 
-    /** Drains the shard and runs the transfer. If this node still leads afterwards, the shard resumes. */
-    synchronized <T> CompletableFuture<T> transfer(int shard, Supplier<CompletableFuture<T>> transfer) {
+    /**
+     * Drains the shard and runs the transfer. If the transfer fails, the shard resumes.
+     *
+     * @return the number of known transactions that abort
+     */
+    synchronized CompletableFuture<Integer> transfer(int shard, Supplier<CompletableFuture<?>> transfer) {
         ShardLoop loop = loops.get(shard);
-        CompletableFuture<T> done = latest.getOrDefault(shard, CompletableFuture.completedFuture(true))
+        CompletableFuture<Integer> done = latest.getOrDefault(shard, CompletableFuture.completedFuture(true))
                 .handle((result, failure) -> true)
                 .thenCompose(turn -> drain(loop))
-                .thenCompose(drained -> transfer.get())
+                .thenCompose(drained -> transfer.get().thenApply(moved -> drained.undecided()))
                 .whenComplete((result, failure) -> {
                     if (failure != null) {
                         loop.cancelDrain();

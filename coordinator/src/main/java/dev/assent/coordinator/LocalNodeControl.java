@@ -43,7 +43,7 @@ final class LocalNodeControl implements NodeControl {
         Optional<NodeMembership> membership();
 
         /** Drains a shard and transfers its leadership. The node must have a {@link #membership}. */
-        CompletableFuture<Boolean> transfer(int shard, NodeId to);
+        CompletableFuture<Integer> transfer(int shard, NodeId to);
 
         List<ShardStatus> shards();
 
@@ -146,7 +146,7 @@ final class LocalNodeControl implements NodeControl {
     }
 
     @Override
-    public CompletableFuture<Boolean> transferLeadership(int shard, NodeId to) {
+    public CompletableFuture<Integer> transferLeadership(int shard, NodeId to) {
         return internals.transfer(shard, to);
     }
 

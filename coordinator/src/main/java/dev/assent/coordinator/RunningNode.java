@@ -247,14 +247,14 @@ final class RunningNode {
         closeSessionsAndLoops();
     }
 
-    /** Drains the shard and transfers its leadership; see {@link NodeMembership#transfer}. */
-    CompletableFuture<Boolean> transfer(int shard, NodeId to) {
+    /** Drains the shard and transfers its leadership. Returns the number of transactions that abort. */
+    CompletableFuture<Integer> transfer(int shard, NodeId to) {
         NodeMembership membership = raft.membership();
         // Do not pause the callers for a transfer that changes nothing or will be refused.
         boolean moves = loops.get(shard).readyTerm() > 0
                 && !to.equals(raft.identity().node())
                 && membership.members(shard).members().containsKey(to);
-        return moves ? handover.transfer(shard, () -> membership.transfer(shard, to)) : membership.transfer(shard, to);
+        return moves ? handover.transfer(shard, () -> membership.transfer(shard, to)) : membership.transfer(shard, to).thenApply(changed -> 0);
     }
 
     /** Drains the shards that this node leads and transfers them. Blocks for about two drain timeouts at most. */

@@ -69,7 +69,7 @@ class LocalNodeControlTest {
         }
 
         @Override
-        public CompletableFuture<Boolean> transfer(int shard, NodeId to) {
+        public CompletableFuture<Integer> transfer(int shard, NodeId to) {
             throw new UnsupportedOperationException();
         }
 

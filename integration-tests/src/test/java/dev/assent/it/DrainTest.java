@@ -3,6 +3,7 @@ package dev.assent.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.assent.sdk.internal.context.TransactionContext;
 import dev.assent.api.AbortReason;
 import dev.assent.cli.node.InProcessCli;
 import dev.assent.coordinator.admin.AdminErrors;
@@ -60,13 +61,17 @@ class DrainTest {
     @Test
     void transactionThatOutlastsTheDrainAbortsAsRetryable() throws Exception {
         try (LocalCluster cluster =
-                        LocalCluster.start(directory, 1, 1, it -> it.withDrainTimeout(Duration.ofMillis(100)));
+                        LocalCluster.start(directory, 2, 1, it -> patient(it).withDrainTimeout(Duration.ofMillis(100)));
                 Service service = new Service(cluster);
                 GlobalTransaction open = service.assent.begin(OPTIONS)) {
             service.write("late");
 
-            cluster.stop(0);
-            cluster.startNode(0);
+            Await.that("the leader knows the transaction", TIMEOUT, () -> cluster.openTransactions() == 1);
+int leader = cluster.awaitLeader(0);
+
+try (AdminChannels channels = new AdminChannels(TIMEOUT)) {
+assertThat(channels.admin(cluster.address(leader)).transferLeadership(0, cluster.node(1 - leader).id())).as("aborted transactions").isOne();
+}
 
             assertThatThrownBy(open::commit).isInstanceOfSatisfying(TransactionAbortedException.class, aborted -> {
                 assertThat(aborted.reason()).isEqualTo(AbortReason.LEADER_CHANGED);
@@ -108,6 +113,7 @@ class DrainTest {
             Await.that("the leader drains", TIMEOUT, () -> isDraining(unary));
 
             service.assent.run(OPTIONS.withPropagation(Propagation.REQUIRES_NEW), tx -> service.write("nested"));
+service.assent.run(OPTIONS.withPropagation(Propagation.NOT_SUPPORTED), tx -> assertThat(TransactionContext.isAwaitedByTransaction()).as("a begin here counts as nested").isTrue());
             service.write("idle");
             idle.commit();
         }

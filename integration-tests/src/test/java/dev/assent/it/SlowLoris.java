@@ -164,7 +164,7 @@ final class SlowLoris implements AutoCloseable {
         out.write(payload);
     }
 
-    private static byte[] headers(String path) {
+    static byte[] headers(String path) {
         ByteArrayOutputStream block = new ByteArrayOutputStream();
         block.write(0x83);
         block.write(0x86);

@@ -202,7 +202,7 @@ public final class AdminApi extends AdminServiceGrpc.AdminServiceImplBase {
                 reply,
                 () -> membership
                         .transfer(request.getShard(), request.getTo())
-                        .thenApply(changed -> TransferLeadershipResponse.getDefaultInstance()));
+                        .thenApply(aborted -> TransferLeadershipResponse.newBuilder().setAborted(aborted).build()));
     }
 
     @Override

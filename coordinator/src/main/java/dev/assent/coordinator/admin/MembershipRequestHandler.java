@@ -48,9 +48,9 @@ final class MembershipRequestHandler {
     /**
      * Transfers a leadership.
      *
-     * @return whether the leader changed; fails with a {@link StatusRuntimeException}
+     * @return the number of transactions that outlasted the drain and abort; fails with a {@link StatusRuntimeException}
      */
-    CompletableFuture<Boolean> transfer(int requestedShard, String requestedNode) {
+    CompletableFuture<Integer> transfer(int requestedShard, String requestedNode) {
         int shard = shard(requestedShard);
         NodeId to = valid(() -> new NodeId(requestedNode));
         LOG.info("Received a request to transfer the leadership: shard={}, to={}", shard, to);
@@ -83,7 +83,7 @@ final class MembershipRequestHandler {
         return asked;
     }
 
-    private static CompletableFuture<Boolean> outcome(CompletableFuture<Boolean> change) {
+    private static <T> CompletableFuture<T> outcome(CompletableFuture<T> change) {
         return change.exceptionallyCompose(failure -> CompletableFuture.failedFuture(error(failure)));
     }
 

@@ -78,10 +78,10 @@ public interface NodeControl {
     /**
      * Drains a shard that this node leads, and transfers its leadership. Does not block.
      *
-     * @return whether the leader changed; fails with a
+     * @return the number of transactions that outlasted the drain and abort; fails with a
      *     {@link dev.assent.coordinator.replication.ChangeRefusedException}
      */
-    CompletableFuture<Boolean> transferLeadership(int shard, NodeId to);
+    CompletableFuture<Integer> transferLeadership(int shard, NodeId to);
 
     /**
      * Returns the status of every local shard in ascending order, or an empty list before initialization. Does not

@@ -1,5 +1,6 @@
 package dev.assent.coordinator.api;
 
+import java.nio.charset.StandardCharsets;
 import com.google.protobuf.Any;
 import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
@@ -18,7 +19,9 @@ public final class RpcErrors {
     /** The ErrorInfo domain of all errors. */
     public static final String DOMAIN = "assent.dev";
 
-    private RpcErrors() {}
+    private static final int MAX_DETAIL_BYTES = 1_000;
+
+private RpcErrors() {}
 
     /**
      * Returns the status for a refusal from the core.
@@ -101,8 +104,14 @@ public final class RpcErrors {
                 .build();
         return StatusProto.toStatusRuntimeException(Status.newBuilder()
                 .setCode(code.getNumber())
-                .setMessage(detail)
+                .setMessage(truncated(detail))
                 .addDetails(Any.pack(info))
                 .build());
+    }
+
+    /** A detail may quote the request. It travels in a header, and clients reject large headers. */
+    private static String truncated(String detail) {
+        byte[] bytes = detail.getBytes(StandardCharsets.UTF_8);
+        return bytes.length <= MAX_DETAIL_BYTES ? detail : new String(bytes, 0, MAX_DETAIL_BYTES, StandardCharsets.UTF_8) + "…";
     }
 }

@@ -12,7 +12,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  */
 final class RaftBufferLimiter extends ServerStreamTracer.Factory {
     /** The bytes that every call may hold, so that votes and heartbeats always get through. */
-    private static final long FREE_BYTES = 64 << 10;
+    static final long FREE_BYTES = 64 << 10;
 
     private final long limitBytes;
     private final AtomicLong usedBytes = new AtomicLong();

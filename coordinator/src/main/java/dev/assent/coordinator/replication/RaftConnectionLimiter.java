@@ -1,5 +1,10 @@
 package dev.assent.coordinator.replication;
 
+import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2ConnectionHandler;
+import java.util.Comparator;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
 import dev.assent.coordinator.util.FileDescriptors;
 import dev.assent.proto.net.ConnectionAdmission;
 import java.net.SocketAddress;
@@ -22,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies {@link ConnectionAdmission} to the Raft port, whose server uses Ratis's own copy of Netty. Also closes a
- * connection that does not read its replies, because they would queue without a limit. Thread-safe.
+ * Applies {@link ConnectionAdmission} to the Raft port, whose server uses Ratis's own copy of Netty. Also closes
+ * connections that hold too much memory in unread replies or open calls. Thread-safe.
  */
 @Sharable
 final class RaftConnectionLimiter extends ChannelInboundHandlerAdapter implements AutoCloseable {
@@ -34,13 +39,26 @@ final class RaftConnectionLimiter extends ChannelInboundHandlerAdapter implement
     /** Replies take a few dozen bytes each, so a peer that reads them stays far below this. */
     private static final long MAX_UNREAD_BYTES = 256 << 10;
 
+    /** The calls of all connections may hold an eighth of the heap within their free allowances. */
+    private static final long HEAP_BYTES_PER_CALL = 8 * RaftBufferLimiter.FREE_BYTES;
+
+    /** A leader keeps two calls open per shard. The rest is for elections, snapshots and former leaders. */
+    private static final int MIN_CALLS_PER_SHARD = 32;
+
     private final ConnectionAdmission admission = new ConnectionAdmission(
             (int) Math.max(2, Math.min(MAX_CONNECTIONS, FileDescriptors.limit() / SHARE_OF_DESCRIPTORS)),
             System::nanoTime,
             reason -> LOG.warn("Dropping connections on the Raft port: reason={}", reason));
 
+    private final Set<MemoryGuard> guards = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger openCalls = new AtomicInteger();
+    private final long maxCalls;
     private volatile @Nullable EventLoopGroup boss;
     private volatile @Nullable EventLoopGroup workers;
+
+    RaftConnectionLimiter(int shards) {
+        this.maxCalls = Math.max((long) MIN_CALLS_PER_SHARD * shards, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CALL);
+    }
 
     ConnectionAdmission admission() {
         return admission;
@@ -75,15 +93,7 @@ final class RaftConnectionLimiter extends ChannelInboundHandlerAdapter implement
             return;
         }
         var unused = connection.closeFuture().addListener(closed -> admission.closed(remote));
-        connection.pipeline().addLast(new ChannelInboundHandlerAdapter() {
-            @Override
-            public void channelRead(ChannelHandlerContext reading, Object bytes) {
-                if (connection.bytesBeforeWritable() > MAX_UNREAD_BYTES) {
-                    close.run();
-                }
-                reading.fireChannelRead(bytes);
-            }
-        });
+        connection.pipeline().addLast(new MemoryGuard(close));
         ctx.fireChannelRead(connection);
     }
 
@@ -95,6 +105,50 @@ final class RaftConnectionLimiter extends ChannelInboundHandlerAdapter implement
         if (accepting != null && working != null) {
             var unused = working.shutdownGracefully(0, 1, TimeUnit.SECONDS);
             accepting.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(1, TimeUnit.SECONDS);
+        }
+    }
+
+    /** Checks one connection after each read. Beyond the limit of calls, the connection with the most is closed. */
+    private final class MemoryGuard extends ChannelInboundHandlerAdapter {
+        private final Runnable close;
+        private final AtomicInteger calls = new AtomicInteger();
+
+        MemoryGuard(Runnable close) {
+            this.close = close;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object bytes) {
+            ctx.fireChannelRead(bytes);
+            Http2ConnectionHandler http = ctx.pipeline().get(Http2ConnectionHandler.class);
+            if (http == null) {
+                return;
+            } else if (ctx.channel().bytesBeforeWritable() > MAX_UNREAD_BYTES) {
+                close.run();
+            }
+            int active = http.connection().numActiveStreams();
+            if (active != calls.get() && count(active) > maxCalls) {
+                guards.stream().max(Comparator.comparingInt(guard -> guard.calls.get())).ifPresent(largest -> {
+                    // Uncount it now, so that no further connection is closed for the same calls.
+                    largest.count(0);
+                    largest.close.run();
+                });
+            }
+        }
+
+        private int count(int active) {
+            return openCalls.addAndGet(active - calls.getAndSet(active));
+        }
+
+        @Override
+        public void handlerAdded(ChannelHandlerContext ctx) {
+            guards.add(this);
+        }
+
+        @Override
+        public void handlerRemoved(ChannelHandlerContext ctx) {
+            guards.remove(this);
+            count(0);
         }
     }
 }

@@ -96,11 +96,12 @@ final class RaftPortGuard implements GrpcServices.Customizer, ServerInterceptor 
     private final String self;
     private final Disk disk;
     private final AtomicLong refused = new AtomicLong();
-    private final RaftConnectionLimiter connections = new RaftConnectionLimiter();
+    private final RaftConnectionLimiter connections;
     private volatile Predicate<InstallSnapshotRequestProto> isStale = chunk -> false;
     private volatile boolean isOpen;
 
-    RaftPortGuard(NodeId self, Disk disk) {
+    RaftPortGuard(NodeId self, int shards, Disk disk) {
+this.connections = new RaftConnectionLimiter(shards);
         this.self = self.value();
         this.disk = disk;
     }

@@ -37,7 +37,7 @@ class RaftPortGuardTest {
     private boolean isDiskFull;
     private long storedTerm;
     private long lastWritten;
-    private final RaftPortGuard gate = new RaftPortGuard(new NodeId("n1"), new Disk());
+    private final RaftPortGuard gate = new RaftPortGuard(new NodeId("n1"), 1, new Disk());
     private final List<Status> closed = new ArrayList<>();
     private final List<Object> served = new ArrayList<>();
 

@@ -7,6 +7,11 @@ import static dev.assent.proto.net.ConnectionAdmission.RATE_PER_ADDRESS;
 import static dev.assent.proto.net.ConnectionAdmission.TOTAL_RATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.StandardCharsets;
+import java.lang.reflect.Proxy;
+import java.security.PublicKey;
+import java.security.cert.Certificate;
+import javax.net.ssl.SSLSession;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -93,5 +98,45 @@ class ConnectionAdmissionTest {
         assertThat(open).contains(member).containsAll(hoard.subList(0, 5)).hasSize(6);
         open.forEach(admission::closed);
         assertThat(admission.openCount()).isZero();
+    }
+
+    @Test
+    void fullPortCountsByCertificateAcrossAddresses() {
+        admission = new ConnectionAdmission(8, () -> nowNanos, warnings::add);
+        IntStream.rangeClosed(1, 6).forEach(host -> admission.established(connect(host), session("stranger")));
+
+        InetSocketAddress member = connect(1);
+        admission.established(member, session("member"));
+
+        assertThat(open).contains(member).hasSize(6);
+    }
+
+    private static SSLSession session(String holder) {
+        Certificate certificate = new Certificate("test") {
+            @Override
+            public byte[] getEncoded() {
+                return holder.getBytes(StandardCharsets.UTF_8);
+            }
+
+            @Override
+            public void verify(PublicKey key) {}
+
+            @Override
+            public void verify(PublicKey key, String provider) {}
+
+            @Override
+            public PublicKey getPublicKey() {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
+            public String toString() {
+                return holder;
+            }
+        };
+        return (SSLSession) Proxy.newProxyInstance(
+                ConnectionAdmissionTest.class.getClassLoader(),
+                new Class<?>[] {SSLSession.class},
+                (proxy, method, arguments) -> new Certificate[] {certificate});
     }
 }

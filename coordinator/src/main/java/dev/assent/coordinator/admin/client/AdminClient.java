@@ -130,13 +130,13 @@ public final class AdminClient {
                 .getChanged();
     }
 
-    /** Transfers the leadership of a shard from this node. Idempotent. */
-    public void transferLeadership(int shard, NodeId to) {
-        stub().transferLeadership(TransferLeadershipRequest.newBuilder()
+    /** Transfers the leadership of a shard from this node, and returns how many transactions that aborted. Idempotent. */
+public int transferLeadership(int shard, NodeId to) {
+        return stub().transferLeadership(TransferLeadershipRequest.newBuilder()
                 .setShard(shard)
                 .setTo(to.value())
-                .build());
-    }
+                .build()).getAborted();
+}
 
     /** Returns the node's status. */
     public NodeStatus status() {

@@ -38,7 +38,7 @@ public final class ClusterReconfigurer {
         this.addresses = List.copyOf(addresses);
         this.clients = clients;
         this.progress = progress;
-        this.steps = new ShardChangeRetrier(this::survey, clients);
+        this.steps = new ShardChangeRetrier(this::survey, clients, progress);
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.assent.coordinator.admin.client;
 
+import java.util.function.Consumer;
 import dev.assent.coordinator.admin.AdminErrors;
 import dev.assent.coordinator.admin.ClusterRefusedException;
 import dev.assent.coordinator.config.Member;
@@ -30,8 +31,10 @@ final class ShardChangeRetrier {
 
     private final Supplier<ClusterSurvey> surveys;
     private final Function<String, AdminClient> clients;
+private final Consumer<String> progress;
 
-    ShardChangeRetrier(Supplier<ClusterSurvey> surveys, Function<String, AdminClient> clients) {
+    ShardChangeRetrier(Supplier<ClusterSurvey> surveys, Function<String, AdminClient> clients, Consumer<String> progress) {
+this.progress = progress;
         this.surveys = surveys;
         this.clients = clients;
     }
@@ -90,7 +93,10 @@ final class ShardChangeRetrier {
                 return isChanged;
             }
             isChanged |= step(shard, leader -> {
-                leader.transferLeadership(shard, to);
+                int aborted = leader.transferLeadership(shard, to);
+if (aborted > 0) {
+progress.accept("Shard " + shard + ": the drain timed out (node.drain-timeout); transactions aborted: " + aborted);
+}
                 return true;
             });
             pause();

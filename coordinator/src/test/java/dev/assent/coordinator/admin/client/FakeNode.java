@@ -186,8 +186,7 @@ final class FakeNode implements NodeControl, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Boolean> transferLeadership(int shard, NodeId to) {
-        return CompletableFuture.completedFuture(true);
+    public CompletableFuture<Integer> transferLeadership(int shard, NodeId to) { return CompletableFuture.completedFuture(0);
     }
 
     @Override

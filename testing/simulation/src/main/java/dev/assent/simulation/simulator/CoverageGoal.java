@@ -12,6 +12,8 @@ public enum CoverageGoal {
     LEADER_CRASHED_AFTER_APPEND("a leader crashed with an uncommitted decision in its log"),
     OPEN_DECISION_SURVIVED_LEADER("another leader committed the uncommitted decision of a crashed leader"),
     OPEN_DECISION_DIED_WITH_LEADER("the uncommitted decision of a crashed leader was lost"),
+    SHARD_DRAINED("a leader drained its shard"),
+    DRAIN_TIMED_OUT("a drain timed out with undecided transactions"),
     LEADERSHIP_HANDED_OVER("a stopping node transferred its leadership and then stopped"),
     CRASHED_BEFORE_SENDING_DECISION("a leader crashed after a decision was final and before it sent the decision"),
     CRASHED_BETWEEN_ANNOUNCEMENTS("a leader crashed after it announced itself to only some participants"),

@@ -1,7 +1,9 @@
 package dev.assent.spring.web;
 
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.util.List;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.web.client.RestClient;
 import reactor.core.publisher.Mono;
@@ -129,9 +131,11 @@ class ClientsTest extends CallerTestBase {
     }
 
     @Test
-    void loadBalancerRetryOfARequestThatDidWorkAborts() {
+    void loadBalancerRetryNeverCommitsTheWorkOfTheFailedRequest() {
         RestTemplate template = context.getBean("balancedTemplate", RestTemplate.class);
-        assertAborts(tx -> template.postForLocation("http://stock/flaky", null));
+        Throwable failure = catchThrowable(() -> assent.run(tx -> template.postForLocation("http://stock/flaky", null)));
+        // The retry can commit alone only if it reaches the coordinator before the failed request's branch.
+        assertThat(Database.committed()).isEqualTo(failure == null ? List.of("flaky2") : List.of());
         assertThat(Callee.FLAKY_REQUESTS).hasValue(2);
     }
 

@@ -128,7 +128,8 @@ public final class CoordinatorNode implements AutoCloseable {
         }
         InetSocketAddress address =
                 new InetSocketAddress(config.node().listenHost(), config.node().clientPort());
-        AdminApi admin = new AdminApi(config, new LocalNodeControl(config, opened, new Internals()), WipeCheck::check);
+        AdminApi admin = new AdminApi(
+                config, new LocalNodeControl(config, opened, new Internals()), WipeCheck::check, api::audit);
         ClientServer listening = new ClientServer(
                 address,
                 List.of(api, streams, admin, admin.serviceFaults()),

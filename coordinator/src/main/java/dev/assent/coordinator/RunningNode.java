@@ -30,6 +30,7 @@ import dev.assent.protocol.coordinator.ShardIdentity;
 import dev.assent.protocol.coordinator.ShardSettings;
 import dev.assent.protocol.coordinator.Timeline;
 import dev.assent.protocol.coordinator.TransactionHistory;
+import dev.assent.protocol.rpc.JoinKey;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,7 +99,8 @@ final class RunningNode {
                 metrics.ended(timeline);
             }
         };
-        List<ShardLoop> loops = loops(raft, ShardSettingsFactory.core(config), listener);
+        List<ShardLoop> loops =
+                loops(raft, ShardSettingsFactory.core(config), config.tls().isPresent(), listener);
 
         NodeIdentity identity = raft.identity();
         ParticipantSessions sessions = new ParticipantSessions(
@@ -139,7 +141,8 @@ final class RunningNode {
         return config.cluster().members().stream().collect(Collectors.toMap(Member::id, Member::clientAddress));
     }
 
-    private static List<ShardLoop> loops(RaftNode raft, ShardSettings settings, TransactionHistory.Listener listener) {
+    private static List<ShardLoop> loops(
+            RaftNode raft, ShardSettings settings, boolean usesTls, TransactionHistory.Listener listener) {
         SecureRandom random = new SecureRandom();
         Clocks clocks = Clocks.system();
         NodeIdentity identity = raft.identity();
@@ -147,7 +150,8 @@ final class RunningNode {
         for (int shard = 0; shard < identity.shards(); shard++) {
             // Never 0, which means "no loop".
             long loopId = random.nextLong() | 1;
-            ShardIdentity own = new ShardIdentity(identity.cluster(), shard, identity.node(), loopId);
+            JoinKey secret = usesTls ? new JoinKey(random.nextLong(), random.nextLong()) : JoinKey.NONE;
+            ShardIdentity own = new ShardIdentity(identity.cluster(), shard, identity.node(), loopId, secret);
             TransactionHistory history = new TransactionHistory(
                     Math.max(MIN_HISTORY_PER_SHARD, HISTORY_PER_NODE / identity.shards()),
                     clocks.wallMillis(),

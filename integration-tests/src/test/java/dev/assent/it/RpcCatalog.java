@@ -27,7 +27,7 @@ final class RpcCatalog {
 
     /** The values of the other required fields of a request about a transaction. */
     private static final Map<String, String> FIELD_VALUES =
-            Map.of("branch", "orders-db.aaaaaaaaaaaa.0", "operator", "ann", "reason", "a test");
+            Map.of("branch", "orders-db.aaaaaaaaaaaa.0", "reason", "a test");
 
     private RpcCatalog() {}
 
@@ -54,6 +54,7 @@ final class RpcCatalog {
             Map.entry("assent.v1.CoordinatorService/GetTransaction", Rule.SHOWS_NOTHING),
             Map.entry("assent.v1.CoordinatorService/ListTransactions", Rule.ACCEPTS_EMPTY_REQUEST),
             Map.entry("assent.v1.CoordinatorService/GetActivity", Rule.ACCEPTS_EMPTY_REQUEST),
+            Map.entry("assent.v1.CoordinatorService/ListAudit", Rule.ACCEPTS_EMPTY_REQUEST),
             Map.entry("assent.v1.CoordinatorService/Retry", Rule.REJECTS_TRANSACTION),
             Map.entry("assent.v1.CoordinatorService/Abandon", Rule.REJECTS_TRANSACTION),
             Map.entry("assent.v1.CoordinatorService/Settle", Rule.REJECTS_TRANSACTION),

@@ -143,7 +143,7 @@ class StuckTransactionsTest {
         assertThat(rolledBack.output()).contains("None of its changes will be committed");
         assertThatThrownBy(open::commit)
                 .isInstanceOf(TransactionAbortedException.class)
-                .hasMessageContaining("holds a lock since noon");
+                .hasMessageContaining("an operator rolled it back: anonymous: holds a lock since noon");
         assertThat(home.committedIds()).doesNotContain("open");
     }
 

@@ -105,7 +105,7 @@ public final class TransactionAbortedException extends AssentException {
                     LEADER_CHANGED,
                     NOT_KNOWN,
                     OVERLOADED -> true;
-            case ROLLED_BACK, ROLLBACK_ONLY, VOTED_NO, CALL_FAILED, SELF_DEADLOCK -> false;
+            case ROLLED_BACK, OPERATOR, ROLLBACK_ONLY, VOTED_NO, CALL_FAILED, SELF_DEADLOCK -> false;
         };
     }
 

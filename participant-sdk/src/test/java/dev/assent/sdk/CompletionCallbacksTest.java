@@ -208,7 +208,7 @@ class CompletionCallbacksTest {
     @Test
     void participantWithoutABranchLearnsTheOutcomeAfterTheTimeout() throws Exception {
         TransactionId xid = shop.assent.run(tx -> {}).xid();
-        Map<String, String> headers = new TransactionHeaders(xid, "1", Duration.ofSeconds(1), false, false).encode();
+        Map<String, String> headers = new TransactionHeaders(xid, 0, "1", Duration.ofSeconds(1), false, false).encode();
         stock.assent
                 .frameworkSupport()
                 .incomingCall("POST /", name -> headers.containsKey(name) ? List.of(headers.get(name)) : List.of())

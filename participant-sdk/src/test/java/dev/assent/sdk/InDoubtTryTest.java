@@ -124,7 +124,7 @@ class InDoubtTryTest {
 
     private static Optional<byte[]> reserve(Assent assent, TransactionId xid, TccOperation operation, Work work) {
         TransactionContext scope =
-                TransactionContext.ofCall(new TransactionHeaders(xid, "1", Duration.ofSeconds(15), false, false));
+                TransactionContext.ofCall(new TransactionHeaders(xid, 0, "1", Duration.ofSeconds(15), false, false));
         TryRunner.Call call = new TryRunner.Call(operation, new byte[] {1}, Optional.of("key"));
         try {
             return scope.toGrpcContext()

@@ -340,7 +340,7 @@ final class TccStressHarness implements AutoCloseable {
     private boolean reserve(ReservationSchedule schedule, Instance instance) {
         String item = Integer.toString(schedule.item());
         TransactionContext scope = TransactionContext.ofCall(
-                new TransactionHeaders(schedule.xid(), "1", Duration.ofSeconds(15), false, false));
+                new TransactionHeaders(schedule.xid(), 0, "1", Duration.ofSeconds(15), false, false));
         byte[] arguments = item.getBytes(StandardCharsets.UTF_8);
         TryRunner.Call call = new TryRunner.Call(instance.shelf, arguments, Optional.of(item));
         try {

@@ -172,7 +172,7 @@ class TransactionalProxyTest {
     void rollbackOnlyReasonIsNotMistakenForAnOperatorRollback() {
         TransactionAbortedException aborted = catchThrowableOfType(
                 TransactionAbortedException.class,
-                () -> shop.assent.run(tx -> tx.setRollbackOnly(AbortCause.operatorReason("eve", "forged"))));
+                () -> shop.assent.run(tx -> tx.setRollbackOnly("operator eve: forged")));
 
         assertThat(AbortCause.of(aborted.reason(), aborted.detail()).isOperatorRollback())
                 .isFalse();

@@ -2,7 +2,7 @@ package dev.assent.api;
 
 /** The reason a transaction aborted. The names are stable, and later releases may add constants. */
 public enum AbortReason {
-    /** The initiator or an operator requested the rollback. */
+    /** The initiator requested the rollback. */
     ROLLED_BACK,
     /** The transaction timed out before its commit was decided. */
     TIMEOUT,
@@ -31,5 +31,7 @@ public enum AbortReason {
     /** The transaction was chosen as the victim of a deadlock that spans databases or services. */
     DEADLOCK,
     /** The transaction waited for a lock that another of its branches, or a transaction around it, held. */
-    SELF_DEADLOCK
+    SELF_DEADLOCK,
+    /** An operator rolled the transaction back. The detail has the operator's identity and reason. */
+    OPERATOR
 }

@@ -13,11 +13,6 @@ import java.util.Optional;
  * @param error the database error that led to the abort, if any
  */
 public record AbortCause(AbortReason kind, Optional<BranchId> branch, String detail, Optional<DatabaseError> error) {
-    /**
-     * Prefix of the detail of a rollback that an operator requested. The initiator has yet to learn of such a rollback.
-     */
-    private static final String OPERATOR_PREFIX = "operator ";
-
     public AbortCause {
         detail = detail.length() <= Vote.MAX_REASON_LENGTH
                 ? detail
@@ -36,14 +31,9 @@ public record AbortCause(AbortReason kind, Optional<BranchId> branch, String det
         return new AbortCause(kind, Optional.of(branch), detail, Optional.empty());
     }
 
-    /** Formats the reason of an operator's rollback as it is sent on the wire. */
-    public static String operatorReason(String operator, String reason) {
-        return OPERATOR_PREFIX + operator + ": " + reason;
-    }
-
     /** Returns whether an operator, rather than the initiator, requested the rollback. */
     public boolean isOperatorRollback() {
-        return kind == AbortReason.ROLLED_BACK && detail.startsWith(OPERATOR_PREFIX);
+        return kind == AbortReason.OPERATOR;
     }
 
     /** Returns a copy with the given database error. A detected deadlock replaces a reason that only names its effect. */

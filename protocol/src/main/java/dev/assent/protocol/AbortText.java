@@ -12,6 +12,7 @@ public final class AbortText {
     public static String cause(AbortReason reason, Optional<BranchId> branch, String detail) {
         String summary = switch (reason) {
             case ROLLED_BACK -> "a rollback was requested";
+            case OPERATOR -> "an operator rolled it back";
             case ROLLBACK_ONLY -> "the application marked it rollback-only";
             case OVERLOADED -> "the coordinator or a participant was overloaded";
             case TIMEOUT -> "it timed out before the commit was decided";
@@ -24,8 +25,8 @@ public final class AbortText {
             case LEADER_CHANGED -> "the coordinator's leader changed before the commit was decided";
             case NOT_KNOWN -> "the coordinator did not commit it and no longer has the reason";
             case SECOND_INSTANCE -> "two instances used the same resource";
- case DEADLOCK -> "it was the victim of a deadlock";
- case SELF_DEADLOCK -> "it waited for its own lock";
+            case DEADLOCK -> "it was the victim of a deadlock";
+            case SELF_DEADLOCK -> "it waited for its own lock";
         };
         return summary + branch.map(id -> " (branch " + id + ")").orElse("") + (detail.isEmpty() ? "" : ": " + detail);
     }
@@ -34,8 +35,8 @@ public final class AbortText {
     public static String advice(AbortReason reason, Optional<BranchId> branch) {
         String service = branch.map(id -> "the service of " + id.resource()).orElse("the called service");
         return switch (reason) {
-            case ROLLED_BACK, ROLLBACK_ONLY, CALL_FAILED, SECOND_INSTANCE, SELF_DEADLOCK -> "";
- case DEADLOCK -> "Retry it, and lock rows in the same order everywhere if this repeats.";
+            case ROLLED_BACK, OPERATOR, ROLLBACK_ONLY, CALL_FAILED, SECOND_INSTANCE, SELF_DEADLOCK -> "";
+            case DEADLOCK -> "Retry it, and lock rows in the same order everywhere if this repeats.";
             case OVERLOADED -> "Retry after a pause, or reduce the load.";
             case TIMEOUT -> "Retry it, and shorten its work or raise its timeout if this repeats.";
             case PREPARE_TIMEOUT -> "Retry it, and check " + service + " and its database if this repeats.";

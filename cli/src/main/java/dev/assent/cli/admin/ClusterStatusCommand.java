@@ -5,6 +5,8 @@ import dev.assent.cli.ExitCode;
 import dev.assent.coordinator.admin.client.AdminChannels;
 import dev.assent.coordinator.admin.client.ClusterSurvey;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Set;
 import picocli.CommandLine.Mixin;
 
@@ -39,7 +41,9 @@ final class ClusterStatusCommand extends Command {
             isInsecure = channels.isPlaintext();
         }
         if (survey.nodes().stream().allMatch(node -> node.view().isEmpty())) {
-            throw UnreachableError.forNodes(addresses);
+            Map<String, String> failures = new LinkedHashMap<>();
+            survey.nodes().forEach(node -> failures.put(node.address(), node.trouble()));
+            throw UnreachableError.explained(failures, targets.certificate());
         }
         ClusterStatusReport view = new ClusterStatusReport(survey, isInsecure);
         print(view.json(), view.text(terminal()));

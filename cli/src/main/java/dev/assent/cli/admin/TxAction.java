@@ -10,7 +10,6 @@ import dev.assent.proto.v1.RetryRequest;
 import dev.assent.proto.v1.RollbackRequest;
 import dev.assent.proto.v1.SettleRequest;
 import dev.assent.proto.v1.TransactionView;
-import dev.assent.protocol.AbortCause;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -23,8 +22,6 @@ public enum TxAction {
     SETTLE("Settle");
 
     private static final Set<String> UNDECIDED = Set.of("ACTIVE", "PREPARING");
-
-    private static final String OPERATOR = System.getProperty("user.name", "unknown");
 
     private final String label;
 
@@ -125,6 +122,7 @@ public enum TxAction {
                 client.send(
                         xid,
                         stub -> stub.retry(RetryRequest.newBuilder()
+                                .setReason(reason)
                                 .setXid(xid)
                                 .setIfVersion(version)
                                 .build()));
@@ -135,7 +133,6 @@ public enum TxAction {
                                 .setXid(xid)
                                 .setIfVersion(version)
                                 .setBranch(branch)
-                                .setOperator(OPERATOR)
                                 .setReason(reason)
                                 .build()));
             case SETTLE ->
@@ -145,7 +142,6 @@ public enum TxAction {
                                 .setXid(xid)
                                 .setIfVersion(version)
                                 .setBranch(branch)
-                                .setOperator(OPERATOR)
                                 .setReason(reason)
                                 .build()));
             case ROLLBACK ->
@@ -156,7 +152,8 @@ public enum TxAction {
                                         stub -> stub.rollback(RollbackRequest.newBuilder()
                                                 .setXid(xid)
                                                 .setIfVersion(version)
-                                                .setReason(AbortCause.operatorReason(OPERATOR, reason))
+                                                .setByOperator(true)
+                                                .setReason(reason)
                                                 .build()))
                                 .getResult()
                                 .getOutcome());

@@ -10,7 +10,7 @@ import java.util.List;
         name = "rollback",
         description = {
             "Aborts an undecided transaction. All its changes are rolled back and its locks are released.",
-            "The initiator receives the operator's name and reason. A commit decision is never reversed."
+            "The initiator receives the operator's identity and reason. A commit decision is never reversed."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {

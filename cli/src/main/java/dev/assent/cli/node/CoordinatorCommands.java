@@ -1,6 +1,7 @@
 package dev.assent.cli.node;
 
 import dev.assent.cli.CommandRunner;
+import dev.assent.cli.admin.AuditCommand;
 import dev.assent.cli.admin.ClusterCommand;
 import dev.assent.cli.admin.FaultsCommand;
 import dev.assent.cli.admin.TxCommand;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Option;
             DevCommand.class,
             ConsoleCommand.class,
             TxCommand.class,
+            AuditCommand.class,
             ClusterCommand.class,
             FaultsCommand.class
         },

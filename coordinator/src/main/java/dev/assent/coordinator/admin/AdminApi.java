@@ -28,6 +28,7 @@ import dev.assent.proto.v1.PledgeInitRequest;
 import dev.assent.proto.v1.PledgeInitResponse;
 import dev.assent.proto.v1.TransferLeadershipRequest;
 import dev.assent.proto.v1.TransferLeadershipResponse;
+import dev.assent.protocol.access.AuditedAction;
 import dev.assent.protocol.coordinator.NodeId;
 import io.grpc.BindableService;
 import io.grpc.Status;
@@ -62,11 +63,11 @@ public final class AdminApi extends AdminServiceGrpc.AdminServiceImplBase {
      *
      * @throws IOException if the file cannot be deleted
      */
-    public AdminApi(NodeConfig config, NodeControl control, WipeProbe wiped) throws IOException {
+    public AdminApi(NodeConfig config, NodeControl control, WipeProbe wiped, Auditor auditor) throws IOException {
         this.config = config;
         this.control = control;
         this.wiped = wiped;
-        this.membership = new MembershipRequestHandler(control);
+        this.membership = new MembershipRequestHandler(auditor, control);
         this.faults = new FaultRequestHandler(config.node().id(), control);
         this.pledge = new InitPledge(config.node().dataDirectory());
         if (control.identity().isPresent()) {
@@ -363,6 +364,12 @@ public final class AdminApi extends AdminServiceGrpc.AdminServiceImplBase {
 
     private interface Call<T> {
         T run();
+    }
+
+    /** Writes to the audit log of a shard. */
+    public interface Auditor {
+        /** Returns a future that completes once the current caller's action is durable. */
+        CompletableFuture<Void> audit(int shard, AuditedAction action);
     }
 
     /** Checks that no peer knows this node as an initialized member. */

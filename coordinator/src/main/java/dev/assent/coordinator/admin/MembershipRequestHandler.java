@@ -4,22 +4,23 @@ import dev.assent.coordinator.config.Member;
 import dev.assent.coordinator.replication.ChangeRefusedException;
 import dev.assent.coordinator.replication.ChangeRefusedException.Reason;
 import dev.assent.proto.v1.ChangeMembersRequest;
+import dev.assent.protocol.access.AuditedAction;
 import dev.assent.protocol.coordinator.NodeId;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Supplier;
 
 /** Handles the admin calls that change members and leaders. Non-blocking. */
 final class MembershipRequestHandler {
-    private static final Logger LOG = LoggerFactory.getLogger(MembershipRequestHandler.class);
 
+    private final AdminApi.Auditor auditor;
     private final NodeControl control;
 
-    MembershipRequestHandler(NodeControl control) {
+    MembershipRequestHandler(AdminApi.Auditor auditor, NodeControl control) {
+        this.auditor = auditor;
         this.control = control;
     }
 
@@ -33,13 +34,15 @@ final class MembershipRequestHandler {
         return switch (request.getChangeCase()) {
             case ADD -> {
                 Member added = valid(() -> AdminCodec.read(request.getAdd()));
-                LOG.info("Received a request to add a member: member={}, shard={}", added, shard);
-                yield outcome(control.addMember(shard, added));
+                yield audited(
+                        shard,
+                        "add-member",
+                        added.id() + " at " + added.raftAddress(),
+                        () -> control.addMember(shard, added));
             }
             case REMOVE -> {
                 NodeId removed = valid(() -> new NodeId(request.getRemove()));
-                LOG.info("Received a request to remove a member: member={}, shard={}", removed, shard);
-                yield outcome(control.removeMember(shard, removed));
+                yield audited(shard, "remove-member", removed.value(), () -> control.removeMember(shard, removed));
             }
             case CHANGE_NOT_SET -> throw invalid("the request specifies no change");
         };
@@ -53,8 +56,7 @@ final class MembershipRequestHandler {
     CompletableFuture<Integer> transfer(int requestedShard, String requestedNode) {
         int shard = shard(requestedShard);
         NodeId to = valid(() -> new NodeId(requestedNode));
-        LOG.info("Received a request to transfer the leadership: shard={}, to={}", shard, to);
-        return outcome(control.transferLeadership(shard, to));
+        return audited(shard, "transfer", to.value(), () -> control.transferLeadership(shard, to));
     }
 
     /**
@@ -81,6 +83,13 @@ final class MembershipRequestHandler {
             throw invalid("shard must be 0 to " + (shards - 1) + ", not " + Integer.toUnsignedString(asked));
         }
         return asked;
+    }
+
+    /** Logs the action first. Afterwards, this node may no longer lead the shard. */
+    private <T> CompletableFuture<T> audited(
+            int shard, String action, String node, Supplier<CompletableFuture<T>> change) {
+        return auditor.audit(shard, new AuditedAction(action, "shard " + shard + " " + node, ""))
+                .thenCompose(logged -> outcome(change.get()));
     }
 
     private static <T> CompletableFuture<T> outcome(CompletableFuture<T> change) {

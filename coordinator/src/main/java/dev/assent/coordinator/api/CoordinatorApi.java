@@ -2,6 +2,7 @@ package dev.assent.coordinator.api;
 
 import com.google.protobuf.MessageLite;
 import dev.assent.api.TransactionId;
+import dev.assent.coordinator.security.Callers;
 import dev.assent.coordinator.shard.ShardHandle;
 import dev.assent.proto.v1.AbandonRequest;
 import dev.assent.proto.v1.AbandonResponse;
@@ -16,6 +17,8 @@ import dev.assent.proto.v1.GetOutcomeRequest;
 import dev.assent.proto.v1.GetOutcomeResponse;
 import dev.assent.proto.v1.GetTransactionRequest;
 import dev.assent.proto.v1.GetTransactionResponse;
+import dev.assent.proto.v1.ListAuditRequest;
+import dev.assent.proto.v1.ListAuditResponse;
 import dev.assent.proto.v1.ListTransactionsRequest;
 import dev.assent.proto.v1.ListTransactionsResponse;
 import dev.assent.proto.v1.RetryRequest;
@@ -24,6 +27,7 @@ import dev.assent.proto.v1.RollbackRequest;
 import dev.assent.proto.v1.RollbackResponse;
 import dev.assent.proto.v1.SettleRequest;
 import dev.assent.proto.v1.SettleResponse;
+import dev.assent.protocol.access.AuditedAction;
 import dev.assent.protocol.coordinator.Input;
 import dev.assent.protocol.coordinator.RequestId;
 import dev.assent.protocol.rpc.Answer;
@@ -33,6 +37,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -92,7 +97,7 @@ public final class CoordinatorApi extends CoordinatorServiceGrpc.CoordinatorServ
         submit(
                 request.getXid(),
                 request.getIfVersion(),
-                xid -> RequestMapper.rollback(xid, request),
+                xid -> RequestMapper.rollback(xid, request, Callers.current().identity()),
                 new Caller<>(request, caller, ResponseMapper::rollback));
     }
 
@@ -116,7 +121,7 @@ public final class CoordinatorApi extends CoordinatorServiceGrpc.CoordinatorServ
         submit(
                 request.getXid(),
                 request.getIfVersion(),
-                xid -> RequestMapper.abandon(xid, request),
+                xid -> RequestMapper.abandon(xid, request, Callers.current().identity()),
                 new Caller<>(
                         request, caller, answer -> ResponseMapper.done(answer, AbandonResponse.getDefaultInstance())));
     }
@@ -126,7 +131,7 @@ public final class CoordinatorApi extends CoordinatorServiceGrpc.CoordinatorServ
         submit(
                 request.getXid(),
                 request.getIfVersion(),
-                xid -> RequestMapper.settle(xid, request),
+                xid -> RequestMapper.settle(xid, request, Callers.current().identity()),
                 new Caller<>(
                         request, caller, answer -> ResponseMapper.done(answer, SettleResponse.getDefaultInstance())));
     }
@@ -154,6 +159,37 @@ public final class CoordinatorApi extends CoordinatorServiceGrpc.CoordinatorServ
             TransactionQueries views = new TransactionQueries(shards());
             lists.run(caller, () -> views.activity(caller));
         });
+    }
+
+    @Override
+    public void listAudit(ListAuditRequest request, StreamObserver<ListAuditResponse> caller) {
+        serve(caller, () -> {
+            AuditQuery query = new AuditQuery(shards());
+            lists.run(caller, () -> query.list(request, caller));
+        });
+    }
+
+    /**
+     * Adds an action of the current caller to the audit log of a shard that this node leads.
+     *
+     * @return a future that completes on the shard's thread once the entry is durable, or fails with NOT_LEADER
+     * @throws StatusRuntimeException if the node is not initialized or is overloaded
+     */
+    public CompletableFuture<Void> audit(int shard, AuditedAction action) {
+        LocalShards shards = shards();
+        CompletableFuture<Void> logged = new CompletableFuture<>();
+        RequestId id = pending.open(0, answer -> {
+                    if (answer instanceof Answer.Refused refused) {
+                        logged.completeExceptionally(
+                                RpcErrors.refused(refused, shards.leaderHints().apply(shard)));
+                    } else {
+                        logged.complete(null);
+                    }
+                })
+                .orElseThrow(RpcErrors::overloaded);
+        Input input = new Input.RequestReceived(id, new Request.Audit(), "", Callers.current(), Optional.of(action));
+        shards.handles().get(shard).offer(List.of(input), () -> pending.markProcessed(id));
+        return logged;
     }
 
     /** A pending caller, with the function that converts the shard's answer to a response. */
@@ -192,6 +228,7 @@ public final class CoordinatorApi extends CoordinatorServiceGrpc.CoordinatorServ
 
     private <T> void submit(ShardHandle shardHandle, Request request, String ifVersion, Caller<T> caller) {
         LocalShards shards = shards();
+        Optional<AuditedAction> audit = RequestMapper.audit(caller.request());
         RequestId id = pending.open(
                         caller.request().getSerializedSize(),
                         answer -> caller.answer(answer, shards.leaderHints().apply(shardHandle.shard())))
@@ -199,7 +236,9 @@ public final class CoordinatorApi extends CoordinatorServiceGrpc.CoordinatorServ
         if (caller.observer() instanceof ServerCallStreamObserver<T> call) {
             call.setOnCancelHandler(() -> pending.cancel(id));
         }
-        shardHandle.offer(List.of(new Input.RequestReceived(id, request, ifVersion)), () -> pending.markProcessed(id));
+        shardHandle.offer(
+                List.of(new Input.RequestReceived(id, request, ifVersion, Callers.current(), audit)),
+                () -> pending.markProcessed(id));
     }
 
     private LocalShards shards() {

@@ -1,5 +1,6 @@
 package dev.assent.coordinator.api;
 
+import com.google.protobuf.MessageLite;
 import dev.assent.api.AbortReason;
 import dev.assent.api.BranchId;
 import dev.assent.api.ResourceName;
@@ -9,10 +10,13 @@ import dev.assent.proto.v1.BeginRequest;
 import dev.assent.proto.v1.BranchCalls;
 import dev.assent.proto.v1.CommitRequest;
 import dev.assent.proto.v1.ListTransactionsRequest;
+import dev.assent.proto.v1.RetryRequest;
 import dev.assent.proto.v1.RollbackRequest;
 import dev.assent.proto.v1.SettleRequest;
 import dev.assent.protocol.AbortCause;
 import dev.assent.protocol.CallCounts;
+import dev.assent.protocol.access.AuditedAction;
+import dev.assent.protocol.access.Identity;
 import dev.assent.protocol.coordinator.TransactionFilter;
 import dev.assent.protocol.rpc.AnswerMode;
 import dev.assent.protocol.rpc.ProtocolKind;
@@ -47,32 +51,42 @@ final class RequestMapper {
         return new Request.Commit(xid, mode, callCounts, protocol);
     }
 
-    static Request rollback(TransactionId xid, RollbackRequest request) {
-        return new Request.Rollback(xid, AbortCause.of(AbortReason.ROLLED_BACK, request.getReason()));
+    static Request rollback(TransactionId xid, RollbackRequest request, Identity caller) {
+        AbortCause cause = request.getByOperator()
+                ? AbortCause.of(AbortReason.OPERATOR, caller + ": " + required(request.getReason()))
+                : AbortCause.of(AbortReason.ROLLED_BACK, request.getReason());
+        return new Request.Rollback(xid, cause);
     }
 
-    static Request abandon(TransactionId xid, AbandonRequest request) {
-        checkAuditFields(request.getOperator(), request.getReason());
+    static Request abandon(TransactionId xid, AbandonRequest request, Identity caller) {
         return new Request.Abandon(
-                xid, BranchId.parse(request.getBranch()), request.getOperator(), request.getReason());
+                xid, BranchId.parse(request.getBranch()), caller.name(), required(request.getReason()));
     }
 
-    static Request settle(TransactionId xid, SettleRequest request) {
-        checkAuditFields(request.getOperator(), request.getReason());
-        return new Request.Settle(xid, BranchId.parse(request.getBranch()), request.getOperator(), request.getReason());
+    static Request settle(TransactionId xid, SettleRequest request, Identity caller) {
+        return new Request.Settle(
+                xid, BranchId.parse(request.getBranch()), caller.name(), required(request.getReason()));
     }
 
-    /** Validates the operator and the reason, which the audit trail needs. */
-    private static void checkAuditFields(String operator, String reason) {
-        if (operator.isBlank() || reason.isBlank()) {
-            throw new IllegalArgumentException("The operator and the reason are required, but "
-                    + (operator.isBlank() ? "'operator'" : "'reason'") + " is empty.");
+    private static String required(String reason) {
+        if (reason.isBlank()) {
+            throw new IllegalArgumentException("The reason is required, but 'reason' is empty.");
         }
-        if ((operator + reason).chars().anyMatch(Character::isISOControl)) {
-            // Both values are logged, and a line break would allow log injection.
-            throw new IllegalArgumentException(
-                    "'operator' and 'reason' must each be one line without control characters.");
+        return reason;
+    }
+
+    /** Returns the audit entry for the request of an operator, or empty for any other request. */
+    static Optional<AuditedAction> audit(MessageLite message) {
+        if (message instanceof RollbackRequest it && it.getByOperator()) {
+            return Optional.of(new AuditedAction("rollback", it.getXid(), it.getReason()));
+        } else if (message instanceof RetryRequest it) {
+            return Optional.of(new AuditedAction("retry", it.getXid(), it.getReason()));
+        } else if (message instanceof AbandonRequest it) {
+            return Optional.of(new AuditedAction("abandon", it.getXid() + " " + it.getBranch(), it.getReason()));
+        } else if (message instanceof SettleRequest it) {
+            return Optional.of(new AuditedAction("settle", it.getXid() + " " + it.getBranch(), it.getReason()));
         }
+        return Optional.empty();
     }
 
     static TransactionFilter filter(ListTransactionsRequest request) {

@@ -12,6 +12,7 @@ import dev.assent.proto.v1.RollbackResponse;
 import dev.assent.proto.v1.TransactionTimes;
 import dev.assent.protocol.coordinator.TransactionView;
 import dev.assent.protocol.rpc.Answer;
+import dev.assent.protocol.rpc.JoinKey;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -23,6 +24,7 @@ final class ResponseMapper {
         if (answer instanceof Answer.Begun begun) {
             return BeginResponse.newBuilder()
                     .setXid(begun.xid().toString())
+                    .setToken(begun.token() == 0 ? "" : JoinKey.format(begun.token()))
                     .setTimeoutMillis(millis(begun.timeoutNanos()))
                     .build();
         }

@@ -1,6 +1,5 @@
 package dev.assent.coordinator.api;
 
-import java.nio.charset.StandardCharsets;
 import com.google.protobuf.Any;
 import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
@@ -8,6 +7,7 @@ import com.google.rpc.Status;
 import dev.assent.protocol.rpc.Answer;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 
@@ -34,6 +34,7 @@ private RpcErrors() {}
             case FOREIGN, WRONG_SHARD, NOT_APPLICABLE -> error(Code.FAILED_PRECONDITION, refused);
             case INVALID -> error(Code.INVALID_ARGUMENT, refused);
             case DRAINING -> error(Code.UNAVAILABLE, refused);
+            case DENIED -> error(Code.PERMISSION_DENIED, refused);
             case STALE_BEGIN -> error(Code.ALREADY_EXISTS, refused);
             case TOO_MANY_TRANSACTIONS -> error(Code.RESOURCE_EXHAUSTED, refused);
         };

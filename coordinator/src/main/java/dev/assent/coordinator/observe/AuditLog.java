@@ -3,38 +3,18 @@ package dev.assent.coordinator.observe;
 import dev.assent.api.BranchId;
 import dev.assent.api.TransactionId;
 import dev.assent.protocol.coordinator.Effect;
-import dev.assent.protocol.coordinator.Input;
 import dev.assent.protocol.coordinator.LogRecord;
-import dev.assent.protocol.rpc.Request;
 import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
 /**
- * Logs manual interventions on the leader: heuristic outcomes, the operator actions that resolve them, and rollbacks
- * that operators request. Sets the MDC keys {@code xid} and {@code branch}. Other transaction events are too frequent
- * to log. Thread-safe.
+ * Logs manual interventions on the leader: heuristic outcomes, and the actions in the audit log. Other transaction
+ * events are too frequent to log. Thread-safe.
  */
 public final class AuditLog implements ShardObserver {
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
-
-    /** Logs operator rollbacks. An abort is not recorded anywhere else. */
-    @Override
-    public void input(int shard, Input input, long nowNanos) {
-        if (input instanceof Input.RequestReceived requested
-                && requested.request() instanceof Request.Rollback rollback
-                && rollback.cause().isOperatorRollback()) {
-            MDC.put("xid", rollback.xid().toString());
-            try {
-                // A line break would allow log injection.
-                String detail = rollback.cause().detail().replaceAll("\\p{Cc}", " ");
-                LOG.warn("Operator requested a rollback: xid={}, detail={}", rollback.xid(), detail);
-            } finally {
-                MDC.remove("xid");
-            }
-        }
-    }
 
     /**
      * Logs a record when the leader appends it. Logging on apply would repeat the line at every restart of every
@@ -56,26 +36,13 @@ public final class AuditLog implements ShardObserver {
                             found.branch(),
                             found.xid(),
                             action));
-        } else if (append.record() instanceof LogRecord.Abandoned abandoned) {
-            withMdc(
-                    abandoned.xid(),
-                    abandoned.branch(),
-                    () -> LOG.warn(
-                            "Operator abandoned a branch: branch={}, xid={}, operator={}, reason={}",
-                            abandoned.branch(),
-                            abandoned.xid(),
-                            abandoned.operator(),
-                            abandoned.reason()));
-        } else if (append.record() instanceof LogRecord.Settled settled) {
-            withMdc(
-                    settled.xid(),
-                    settled.branch(),
-                    () -> LOG.warn(
-                            "Operator settled a branch: branch={}, xid={}, operator={}, reason={}",
-                            settled.branch(),
-                            settled.xid(),
-                            settled.operator(),
-                            settled.reason()));
+        } else if (append.record() instanceof LogRecord.Audited audited) {
+            LOG.warn(
+                    "Accepted an operator's action: action={}, target={}, identity={}, reason={}",
+                    audited.action().name(),
+                    audited.action().target(),
+                    audited.identity(),
+                    audited.action().reason());
         }
     }
 

@@ -32,6 +32,7 @@ public final class AccessRules {
             row(COORDINATOR + "GetTransaction", VIEWER),
             row(COORDINATOR + "ListTransactions", VIEWER),
             row(COORDINATOR + "GetActivity", VIEWER),
+            row(COORDINATOR + "ListAudit", VIEWER),
             row(COORDINATOR + "Retry", OPERATOR),
             row(COORDINATOR + "Abandon", OPERATOR),
             row(COORDINATOR + "Settle", OPERATOR),

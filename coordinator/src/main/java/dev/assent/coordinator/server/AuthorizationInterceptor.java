@@ -5,6 +5,7 @@ import dev.assent.coordinator.security.AccessRules;
 import dev.assent.coordinator.security.Callers;
 import dev.assent.coordinator.security.NodeCertificates;
 import dev.assent.protocol.access.Caller;
+import dev.assent.protocol.access.Role;
 import io.grpc.Contexts;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -16,9 +17,13 @@ import io.grpc.StatusRuntimeException;
 import java.security.cert.CertificateException;
 import java.util.List;
 import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Authenticates each call, checks the caller's role against {@link AccessRules}, and passes the caller to the handler. */
 final class AuthorizationInterceptor implements ServerInterceptor {
+    private static final Logger LOG = LoggerFactory.getLogger(AuthorizationInterceptor.class);
+
     private final NodeCertificates certificates;
 
     AuthorizationInterceptor(NodeCertificates certificates) {
@@ -41,6 +46,10 @@ final class AuthorizationInterceptor implements ServerInterceptor {
                     call,
                     caller.identity() + " has the role " + caller.role() + ", but the call requires one of "
                             + AccessRules.CALLS.getOrDefault(method, List.of()));
+        }
+        if (List.of(Role.ADMIN).equals(AccessRules.CALLS.get(method))) {
+            // Initialization and fault injection have no shard whose audit log could record them.
+            LOG.info("Accepted an admin's call: call={}, identity={}", method, caller.identity());
         }
         return Contexts.interceptCall(Callers.contextOf(caller), call, headers, next);
     }

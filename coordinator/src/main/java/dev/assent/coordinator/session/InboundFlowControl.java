@@ -13,6 +13,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -110,7 +111,11 @@ final class InboundFlowControl {
                 route(notices, notices.shard(), new Input.NoticeReceived(from, notices.notice()), byShard);
             } else if (arrival instanceof DecodedFrame.RequestFrame asked) {
                 RequestId id = new RequestId(from.incarnation(), asked.number());
-                route(asked, asked.shard(), new Input.RequestReceived(id, asked.request()), byShard);
+                route(
+                        asked,
+                        asked.shard(),
+                        new Input.RequestReceived(id, asked.request(), "", caller, Optional.empty()),
+                        byShard);
             }
         }
         offer(from, byShard, bytes);

@@ -3,6 +3,7 @@ package dev.assent.coordinator.session;
 import dev.assent.api.BranchId;
 import dev.assent.api.ClusterId;
 import dev.assent.api.TransactionId;
+import dev.assent.coordinator.security.AccessRules;
 import dev.assent.proto.v1.Frame;
 import dev.assent.proto.v1.ReportCode;
 import dev.assent.proto.v1.RowStateCode;
@@ -61,11 +62,15 @@ final class InstanceFrameReader {
     }
 
     private DecodedFrame readKnown(FrameReader frame) {
+        if (AccessRules.ruleOf(frame.kind()) == AccessRules.FrameRule.NODE_ONLY) {
+            throw new IllegalArgumentException("participants must not send this kind of frame");
+        }
         return switch (frame.kind()) {
             case BLOCK_WANTED -> noticeFrame(frame, new Notice.IdRangeRequested());
             case BLOCK_RETURNED -> noticeFrame(frame, new Notice.IdRangeReturned(block(frame)));
             case DRAINED -> noticeFrame(frame, new Notice.DrainReported(frame.term(), frame.seq(), frame.code() != 0));
-            case ENLIST -> noticeFrame(frame, new Notice.Enlist(xid(frame), branch(frame), nanos(frame)));
+            case ENLIST ->
+                noticeFrame(frame, new Notice.Enlist(xid(frame), branch(frame), nanos(frame), frame.token()));
             case VOTE ->
                 noticeFrame(frame, new Notice.Voted(xid(frame), branch(frame), vote(frame), calls(frame.calls())));
             case JOINED ->
@@ -92,7 +97,7 @@ final class InstanceFrameReader {
             case OUTCOME -> requestFrame(frame, new Request.OutcomeQuery(xid(frame)));
             case WAITS -> new DecodedFrame.WaitsFrame(DeadlockCodec.read(frame, cluster));
             case TIMINGS_WANTED -> new DecodedFrame.TimingsWanted(xid(frame));
-            default -> throw new IllegalArgumentException("participants must not send this kind of frame");
+            default -> throw new IllegalArgumentException("this kind of frame is not supported");
         };
     }
 

@@ -165,7 +165,8 @@ final class InstanceStream implements StreamObserver<MessageBytes> {
                                 accepted.instance(),
                                 accepted.name(),
                                 accepted.resources(),
-                                accepted.secondInstanceResources()),
+                                accepted.secondInstanceResources(),
+                                caller),
                         accepted.peer());
         if (replaced != null) {
             // Close the old stream first. It receives nothing more, even if this stream fails.

@@ -48,6 +48,7 @@ final class NodeFrameWriter {
                     .term(lease.idRange().term())
                     .seq(lease.idRange().number())
                     .millis(millis(lease.leaseNanos()))
+                    .key(lease.key().low(), lease.key().high())
                     .end();
         } else if (command instanceof Command.Draining it) {
             to.begin(Frame.Kind.DRAINING)
@@ -165,6 +166,7 @@ final class NodeFrameWriter {
             case CLOSED -> RefusalCode.REFUSAL_CLOSED;
             case TOO_MANY_BRANCHES -> RefusalCode.REFUSAL_TOO_MANY_BRANCHES;
             case OVERLOADED -> RefusalCode.REFUSAL_OVERLOADED;
+            case DENIED -> RefusalCode.REFUSAL_DENIED;
             case NOT_YOURS -> RefusalCode.REFUSAL_NOT_YOURS;
             case INVALID -> RefusalCode.REFUSAL_INVALID;
             case NOT_LEADER -> RefusalCode.REFUSAL_NOT_LEADER;

@@ -31,7 +31,7 @@ final class SessionTable {
 
     private final List<ShardInbox> inboxes;
     private final Map<String, InstanceStream> streams = new ConcurrentHashMap<>();
-    /** The most recently connected instance for each instance name. */
+    /** The most recently connected instance for each identity and instance name. */
     private final Map<String, InstanceId> names = new HashMap<>();
 
     private final PeerDirectory peers = new PeerDirectory();
@@ -80,7 +80,7 @@ final class SessionTable {
      * detected yet.
      */
     private void warnOfDuplicateName(Input.SessionOpened opened) {
-        InstanceId previous = names.put(opened.name(), opened.instance());
+        InstanceId previous = names.put(opened.caller().identity() + " " + opened.name(), opened.instance());
         if (previous != null && !previous.equals(opened.instance())) {
             LOG.warn(
                     "Two instances use the same name. If both are running, give each a unique instanceName, or each"

@@ -26,6 +26,13 @@ final class RecordSizeEstimator {
         if (record instanceof LogRecord.Settled settled) {
             return operatorRecordBytes(settled.operator(), settled.reason());
         }
+        if (record instanceof LogRecord.Audited audited) {
+            return operatorRecordBytes(
+                    audited.identity().name(),
+                    audited.action().name()
+                            + audited.action().target()
+                            + audited.action().reason());
+        }
         return record.isForced() ? FIXED + 64 : FIXED;
     }
 

@@ -167,6 +167,9 @@ final class ShardTurn {
     }
 
     private LogRecord stamped(LogRecord record) {
+        if (record instanceof LogRecord.Audited audited) {
+            return audited.at(clocks.wallMillis().getAsLong());
+        }
         return record instanceof LogRecord.CommitDecided decided
                 ? new LogRecord.CommitDecided(
                         decided.xid(), decided.branches(), clocks.wallMillis().getAsLong())

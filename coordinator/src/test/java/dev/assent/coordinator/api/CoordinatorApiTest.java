@@ -221,37 +221,34 @@ class CoordinatorApiTest {
         };
 
         client.retry(RetryRequest.newBuilder().setXid(XID.toString()).build());
-        client.abandon(abandon("ann", "disk lost").build());
+        client.abandon(abandon("disk lost").build());
         client.settle(SettleRequest.newBuilder()
                 .setXid(XID.toString())
                 .setBranch(BRANCH.toString())
-                .setOperator("bob")
                 .setReason("booked again")
                 .build());
 
         assertThat(asked)
                 .containsExactly(
                         new Request.Retry(XID),
-                        new Request.Abandon(XID, BRANCH, "ann", "disk lost"),
-                        new Request.Settle(XID, BRANCH, "bob", "booked again"));
+                        new Request.Abandon(XID, BRANCH, "anonymous", "disk lost"),
+                        new Request.Settle(XID, BRANCH, "anonymous", "booked again"));
     }
 
-    private static AbandonRequest.Builder abandon(String operator, String reason) {
+    private static AbandonRequest.Builder abandon(String reason) {
         return AbandonRequest.newBuilder()
                 .setXid(XID.toString())
                 .setBranch(BRANCH.toString())
-                .setOperator(operator)
                 .setReason(reason);
     }
 
     @Test
-    void requestWithoutValidOperatorOrReasonIsRefused() {
+    void requestWithoutValidReasonIsRefused() {
         List<AbandonRequest.Builder> unsigned = List.of(
-                abandon("", "disk lost"),
-                abandon("ann", " "),
-                abandon("ann", "x".repeat(501)),
-                abandon("ann", "two\nlines"),
-                abandon("ann", "disk lost").setBranch("nonsense"));
+                abandon(" "),
+                abandon("x".repeat(501)),
+                abandon("two\nlines"),
+                abandon("disk lost").setBranch("nonsense"));
         for (AbandonRequest.Builder request : unsigned) {
             assertRefused(() -> client.abandon(request.build()), Status.Code.INVALID_ARGUMENT, "INVALID");
         }

@@ -4,6 +4,7 @@ import dev.assent.api.TransactionId;
 import dev.assent.protocol.coordinator.CoordinatorCore;
 import dev.assent.protocol.coordinator.Effect;
 import dev.assent.protocol.coordinator.Input;
+import dev.assent.protocol.coordinator.LogRecord;
 import dev.assent.protocol.coordinator.ShardActivity;
 import dev.assent.protocol.coordinator.TransactionFilter;
 import dev.assent.protocol.coordinator.TransactionListing;
@@ -63,5 +64,10 @@ final class ScriptedCore implements CoordinatorCore {
     @Override
     public ShardActivity activity(long nowNanos) {
         throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public List<LogRecord.Audited> audit() {
+        return List.of();
     }
 }

@@ -64,6 +64,17 @@ public final class CertificateIdentity {
     }
 
     /**
+     * Checks that a server is a node.
+     *
+     * @throws CertificateException if it is not
+     */
+    public static void requireNode(X509Certificate server) throws CertificateException {
+        if (!isNode(of(server))) {
+            throw new CertificateException("the server " + of(server) + " is not a node");
+        }
+    }
+
+    /**
      * Derives the instance ID that the nonce proves for the identity: the last 12 base-36 digits of SHA-256 over the
      * identity, a zero byte and the nonce.
      */

@@ -54,12 +54,8 @@ public record TlsMaterial(List<X509Certificate> chain, PrivateKey key, List<X509
         X509ExtendedTrustManager chains = trustManager();
         return TlsChannelCredentials.newBuilder()
                 .keyManager(keyManager())
-                .trustManager(new IdentityTrustManager(() -> chains, peer -> {
-                    String identity = CertificateIdentity.of(peer.get(0));
-                    if (!CertificateIdentity.isNode(identity)) {
-                        throw new CertificateException("the server " + identity + " is not a node");
-                    }
-                }))
+                .trustManager(
+                        new IdentityTrustManager(() -> chains, peer -> CertificateIdentity.requireNode(peer.get(0))))
                 .build();
     }
 

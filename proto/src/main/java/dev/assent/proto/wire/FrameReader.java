@@ -34,6 +34,7 @@ public final class FrameReader {
     private int branchFrom;
     private int branchTo;
     private long request;
+    private long token;
     private int millis;
     private int calls;
     private int code;
@@ -61,6 +62,7 @@ public final class FrameReader {
         branchFrom = frameFrom;
         branchTo = frameFrom;
         request = 0;
+        token = 0;
         millis = 0;
         calls = 0;
         code = 0;
@@ -87,6 +89,7 @@ public final class FrameReader {
                 case Tags.SEQ -> seq = in.varint();
                 case Tags.BRANCH -> readBranch();
                 case Tags.REQUEST -> request = in.varint();
+                case Tags.TOKEN -> token = in.varint();
                 case Tags.MILLIS -> millis = (int) in.varint();
                 case Tags.CALLS -> calls = (int) in.varint();
                 case Tags.CODE -> code = (int) in.varint();
@@ -135,6 +138,10 @@ public final class FrameReader {
 
     public long request() {
         return request;
+    }
+
+    public long token() {
+        return token;
     }
 
     public int millis() {

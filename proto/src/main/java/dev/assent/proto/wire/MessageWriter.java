@@ -111,6 +111,17 @@ public final class MessageWriter {
         return this;
     }
 
+    public MessageWriter token(long token) {
+        out.number(Tags.TOKEN, token);
+        return this;
+    }
+
+    public MessageWriter key(long low, long high) {
+        out.number(Tags.KEY_LOW, low);
+        out.number(Tags.KEY_HIGH, high);
+        return this;
+    }
+
     public MessageWriter calls(int calls) {
         out.number(Tags.CALLS, calls);
         return this;

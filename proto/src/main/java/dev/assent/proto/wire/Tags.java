@@ -43,6 +43,10 @@ final class Tags {
     static final int WAITS = Frame.WAITS_FIELD_NUMBER << NUMBER_SHIFT | LENGTH;
     static final int TIMINGS = Frame.TIMINGS_FIELD_NUMBER << NUMBER_SHIFT | LENGTH;
 
+    static final int TOKEN = Frame.TOKEN_FIELD_NUMBER << NUMBER_SHIFT | VARINT;
+    static final int KEY_LOW = Frame.KEY_LOW_FIELD_NUMBER << NUMBER_SHIFT | VARINT;
+    static final int KEY_HIGH = Frame.KEY_HIGH_FIELD_NUMBER << NUMBER_SHIFT | VARINT;
+
     static final int SUMS_BRANCHES = CallSums.BRANCHES_FIELD_NUMBER << NUMBER_SHIFT | LENGTH;
     static final int SUMS_COMPLETE = CallSums.COMPLETE_FIELD_NUMBER << NUMBER_SHIFT | VARINT;
     static final int SUM_BRANCH = BranchCalls.BRANCH_FIELD_NUMBER << NUMBER_SHIFT | LENGTH;

@@ -22,6 +22,16 @@ final class GoldenMessages {
         Map<String, Message> all = new LinkedHashMap<>();
         framesOfProcesses(all);
         framesOfNodes(all);
+        all.put(
+                "ENLIST.token",
+                Frame.newBuilder().setKind(Frame.Kind.ENLIST).setToken(-2).build());
+        all.put(
+                "LEASE.key",
+                Frame.newBuilder()
+                        .setKind(Frame.Kind.LEASE)
+                        .setKeyLow(1)
+                        .setKeyHigh(-2)
+                        .build());
         return all;
     }
 
@@ -34,6 +44,7 @@ final class GoldenMessages {
         all.put(
                 "Hello.secondInstance",
                 hello().toBuilder().addSecondInstanceResources("ledger").build());
+        all.put("Hello.nonce", hello().toBuilder().setNonce("0123456789abcdef").build());
         put(all, welcome());
         put(
                 all,
@@ -57,6 +68,12 @@ final class GoldenMessages {
         Map<String, Message> all = new LinkedHashMap<>();
         put(all, BeginRequest.newBuilder().setTimeoutMillis(MILLIS).build());
         put(all, BeginResponse.newBuilder().setXid(XID).setTimeoutMillis(MILLIS).build());
+        all.put(
+                "BeginResponse.token",
+                BeginResponse.newBuilder().setToken("00112233aabbccdd").build());
+        all.put(
+                "RollbackRequest.byOperator",
+                RollbackRequest.newBuilder().setByOperator(true).build());
         CommitRequest commit = CommitRequest.newBuilder()
                 .setXid(XID)
                 .setMode(AnswerMode.AFTER_DECISION)
@@ -125,12 +142,11 @@ final class GoldenMessages {
                                 .setTimes(times))
                         .setRecentLeftOff(3)
                         .build());
-        
+
         all.put(
                 "RollbackRequest.if_version",
                 RollbackRequest.newBuilder().setIfVersion("5f02").build());
-        
-        
+
         put(
                 all,
                 InstanceActivity.newBuilder()

@@ -1,4 +1,4 @@
-/** Identities, roles and join tokens: the values on which authorization decisions are based. */
+/** Identities and roles: the values on which authorization decisions are based. */
 @NullMarked
 package dev.assent.protocol.access;
 

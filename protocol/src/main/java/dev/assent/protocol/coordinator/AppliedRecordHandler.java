@@ -46,6 +46,8 @@ final class AppliedRecordHandler {
                 }
             }
             answerOperator(applied, leader, out);
+        } else if (record instanceof LogRecord.Audited audited) {
+            leader.audits().applied(audited, out);
         } else if (record instanceof LogRecord.Forgotten forgotten) {
             leader.forgotten(forgotten.idRange());
         }

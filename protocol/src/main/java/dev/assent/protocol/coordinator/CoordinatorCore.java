@@ -31,4 +31,7 @@ public interface CoordinatorCore {
 
     /** Returns a summary of the shard. Takes time in proportion to the number of open transactions. */
     ShardActivity activity(long nowNanos);
+
+    /** Returns this replica's audit log, oldest first. */
+    List<LogRecord.Audited> audit();
 }

@@ -1,6 +1,8 @@
 package dev.assent.protocol.coordinator;
 
 import dev.assent.api.InstanceId;
+import dev.assent.protocol.access.Caller;
+import dev.assent.protocol.access.Identity;
 import dev.assent.protocol.rpc.IdRange;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
@@ -19,13 +21,29 @@ final class IdRangeLeases {
     /** The number of open leases above which lost instances lose theirs. A healthy instance has one or two. */
     static final int MAX_OPEN = 10_000;
 
+    /** Less than {@link #MAX_OPEN}, so that one identity cannot end the leases of others. */
+    static final int MAX_OPEN_PER_IDENTITY = 4_096;
+
+    /**
+     * An identity gets 250 leases per second, after a burst of {@link #BURST_NANOS}. Each range with a commit takes outcome
+     * memory, so a service that wastes ranges could otherwise fill every node.
+     */
+    private static final long LEASE_INTERVAL_NANOS = 4_000_000;
+
+    private static final long BURST_NANOS = 4_000_000_000L;
+
+    /** @param repaidNanos the time at which the identity's earlier leases no longer count against its rate */
+    private record Usage(int open, long repaidNanos) {}
+
     private static final class Lease {
         final Optional<InstanceId> owner;
+        final Caller caller;
         final long endNanos;
         final BitSet opened = new BitSet(IdRange.SIZE);
 
-        Lease(Optional<InstanceId> owner, long endNanos) {
+        Lease(Optional<InstanceId> owner, Caller caller, long endNanos) {
             this.owner = owner;
+            this.caller = caller;
             this.endNanos = endNanos;
         }
 
@@ -43,6 +61,8 @@ final class IdRangeLeases {
     /** The number of open leases per instance, so that frequent requests do not each cause a count. */
     private final Map<InstanceId, Integer> counts = new LinkedHashMap<>();
 
+    private final Map<Identity, Usage> usage = new LinkedHashMap<>();
+
     private long nextRange;
     private long ownRange = -1;
     private long nextOwn;
@@ -55,24 +75,37 @@ final class IdRangeLeases {
     IdRangeLeases copy() {
         IdRangeLeases copy = new IdRangeLeases(term, leaseNanos);
         open.forEach((range, lease) -> {
-            Lease itsLease = new Lease(lease.owner, lease.endNanos);
+            Lease itsLease = new Lease(lease.owner, lease.caller, lease.endNanos);
             itsLease.opened.or(lease.opened);
             copy.open.put(range, itsLease);
         });
         copy.counts.putAll(counts);
+        copy.usage.putAll(usage);
         copy.nextRange = nextRange;
         copy.ownRange = ownRange;
         copy.nextOwn = nextOwn;
         return copy;
     }
 
-    IdRange lease(InstanceId owner, long nowNanos) {
-        return lease(Optional.of(owner), nowNanos + leaseNanos);
+    /** Returns whether the identity's quota allows another lease. */
+    boolean mayLease(Identity identity, long nowNanos) {
+        Usage used = usage.get(identity);
+        return used == null || (used.open() < MAX_OPEN_PER_IDENTITY && used.repaidNanos() - nowNanos < BURST_NANOS);
     }
 
-    private IdRange lease(Optional<InstanceId> owner, long endNanos) {
+    IdRange lease(InstanceId owner, Caller caller, long nowNanos) {
+        if (!caller.identity().isAnonymous()) {
+            Usage used = usage.getOrDefault(caller.identity(), new Usage(0, nowNanos));
+            usage.put(
+                    caller.identity(),
+                    new Usage(used.open() + 1, Math.max(used.repaidNanos(), nowNanos) + LEASE_INTERVAL_NANOS));
+        }
+        return lease(Optional.of(owner), caller, nowNanos + leaseNanos);
+    }
+
+    private IdRange lease(Optional<InstanceId> owner, Caller caller, long endNanos) {
         IdRange range = new IdRange(term, nextRange++);
-        open.put(range.number(), new Lease(owner, endNanos));
+        open.put(range.number(), new Lease(owner, caller, endNanos));
         owner.ifPresent(instance -> counts.merge(instance, 1, Integer::sum));
         return range;
     }
@@ -85,6 +118,8 @@ final class IdRangeLeases {
     }
 
     private void uncount(Lease closed) {
+        usage.computeIfPresent(
+                closed.caller.identity(), (same, used) -> new Usage(used.open() - 1, used.repaidNanos()));
         closed.owner.ifPresent(
                 instance -> counts.computeIfPresent(instance, (same, count) -> count == 1 ? null : count - 1));
     }
@@ -116,6 +151,12 @@ final class IdRangeLeases {
         return lease == null ? Optional.empty() : lease.owner;
     }
 
+    /** Like {@link #ownerOf}, but returns the holder's identity and grant. */
+    Optional<Caller> callerOf(long seq) {
+        Lease lease = open.get(seq / IdRange.SIZE);
+        return lease == null || lease.owner.isEmpty() ? Optional.empty() : Optional.of(lease.caller);
+    }
+
     /** Opens the sequence number if it is unopened and its lease is still open. Returns whether it did. */
     boolean open(long seq) {
         long range = seq / IdRange.SIZE;
@@ -134,7 +175,7 @@ final class IdRangeLeases {
     /** Opens the next sequence number of the leader's own range. */
     long openOwn() {
         if (!open.containsKey(ownRange)) {
-            ownRange = lease(Optional.empty(), Long.MAX_VALUE).number();
+            ownRange = lease(Optional.empty(), Caller.ANONYMOUS, Long.MAX_VALUE).number();
             nextOwn = ownRange * IdRange.SIZE;
         }
         // A client may have guessed a number in this range and opened it.

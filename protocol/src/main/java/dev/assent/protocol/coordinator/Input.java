@@ -2,9 +2,12 @@ package dev.assent.protocol.coordinator;
 
 import dev.assent.api.InstanceId;
 import dev.assent.api.ResourceName;
+import dev.assent.protocol.access.AuditedAction;
+import dev.assent.protocol.access.Caller;
 import dev.assent.protocol.rpc.Notice;
 import dev.assent.protocol.rpc.Request;
 import java.util.List;
+import java.util.Optional;
 
 /** An event for a shard's core. Leadership changes, applied records and requests arrive in order through one queue. */
 public sealed interface Input {
@@ -30,13 +33,27 @@ public sealed interface Input {
      * @param name the stable instance name; a new ID with the same name means that the previous instance is dead
      * @param resources the resources that the instance serves
      * @param secondInstanceResources the resources that it may share with another instance within one transaction
+     * @param caller the identity of the stream, to which the name is scoped
      */
     record SessionOpened(
-            InstanceId instance, String name, List<ResourceName> resources, List<ResourceName> secondInstanceResources)
+            InstanceId instance,
+            String name,
+            List<ResourceName> resources,
+            List<ResourceName> secondInstanceResources,
+            Caller caller)
             implements Input {
         public SessionOpened {
             resources = List.copyOf(resources);
             secondInstanceResources = List.copyOf(secondInstanceResources);
+        }
+
+        /** Creates the input for a node without TLS. */
+        public SessionOpened(
+                InstanceId instance,
+                String name,
+                List<ResourceName> resources,
+                List<ResourceName> secondInstanceResources) {
+            this(instance, name, resources, secondInstanceResources, Caller.ANONYMOUS);
         }
 
         /** Creates the input for an instance that allows no second instance. */
@@ -61,11 +78,14 @@ public sealed interface Input {
      * An initiator or an operator sent a request to this shard.
      *
      * @param ifVersion the {@link TransactionView#version} that the operator saw, or empty for an unconditional request
+     * @param audit the entry to add to the audit log, unless the request is refused
      */
-    record RequestReceived(RequestId id, Request request, String ifVersion) implements Input {
-        /** Creates an unconditional request. */
+    record RequestReceived(
+            RequestId id, Request request, String ifVersion, Caller caller, Optional<AuditedAction> audit)
+            implements Input {
+        /** Creates the input for an unconditional, unaudited request to a node without TLS. */
         public RequestReceived(RequestId id, Request request) {
-            this(id, request, "");
+            this(id, request, "", Caller.ANONYMOUS, Optional.empty());
         }
     }
 

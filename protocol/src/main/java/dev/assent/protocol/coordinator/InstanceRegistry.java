@@ -2,6 +2,7 @@ package dev.assent.protocol.coordinator;
 
 import dev.assent.api.InstanceId;
 import dev.assent.api.ResourceName;
+import dev.assent.protocol.access.Caller;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,12 +10,13 @@ import java.util.Optional;
 
 /**
  * Tracks the participant instances known to this node and their liveness. An instance is lost when its session lease
- * expires, when another instance connects under its name, or when it disconnects gracefully. A broken stream alone does
- * not make it lost. This state belongs to the node rather than to a term, so a new leader immediately knows the
+ * expires, when another instance of its identity connects under its name, or when it disconnects gracefully. A broken
+ * stream alone does not make it lost. This state belongs to the node rather than to a term, so a new leader immediately knows the
  * connected instances.
  */
 final class InstanceRegistry {
     private record Instance(
+            Caller caller,
             String name,
             List<ResourceName> resources,
             List<ResourceName> secondInstanceResources,
@@ -22,7 +24,7 @@ final class InstanceRegistry {
             boolean isLost,
             long leaseEndNanos) {
         Instance renewed(long newLeaseEndNanos) {
-            return new Instance(name, resources, secondInstanceResources, isConnected, false, newLeaseEndNanos);
+            return new Instance(caller, name, resources, secondInstanceResources, isConnected, false, newLeaseEndNanos);
         }
     }
 
@@ -49,12 +51,15 @@ final class InstanceRegistry {
                 .filter(e -> e.getValue().name().equals(session.name())
                         && !e.getKey().equals(session.instance()))
                 .filter(e -> !e.getValue().isLost())
+                .filter(e ->
+                        e.getValue().caller().identity().equals(session.caller().identity()))
                 .map(Map.Entry::getKey)
                 .findFirst();
         earlier.ifPresent(this::markLost);
         known.put(
                 session.instance(),
                 new Instance(
+                        session.caller(),
                         session.name(),
                         session.resources(),
                         session.secondInstanceResources(),
@@ -87,6 +92,7 @@ final class InstanceRegistry {
         known.put(
                 instance,
                 new Instance(
+                        found.caller(),
                         found.name(),
                         found.resources(),
                         found.secondInstanceResources(),
@@ -114,6 +120,12 @@ final class InstanceRegistry {
     long leaseEndNanos(InstanceId instance) {
         Instance found = known.get(instance);
         return found == null || found.isLost() ? Long.MAX_VALUE : found.leaseEndNanos();
+    }
+
+    /** Returns the identity and grant of an instance. Every instance that can send a message is known. */
+    Caller callerOf(InstanceId instance) {
+        Instance found = known.get(instance);
+        return found == null ? Caller.ANONYMOUS : found.caller();
     }
 
     boolean isConnected(InstanceId instance) {
@@ -198,6 +210,7 @@ final class InstanceRegistry {
                 instance,
                 (id, found) -> found.isConnected()
                         ? new Instance(
+                                found.caller(),
                                 found.name(),
                                 found.resources(),
                                 found.secondInstanceResources(),

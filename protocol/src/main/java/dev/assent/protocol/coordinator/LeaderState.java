@@ -2,15 +2,19 @@ package dev.assent.protocol.coordinator;
 
 import dev.assent.api.BranchId;
 import dev.assent.api.InstanceId;
+import dev.assent.api.ResourceName;
 import dev.assent.api.TransactionId;
 import dev.assent.protocol.AbortCause;
 import dev.assent.protocol.Decision;
+import dev.assent.protocol.access.Caller;
+import dev.assent.protocol.access.Identity;
 import dev.assent.protocol.coordinator.Effect.Append;
 import dev.assent.protocol.coordinator.Effect.Send;
 import dev.assent.protocol.coordinator.Transaction.Aborting;
 import dev.assent.protocol.coordinator.Transaction.Active;
 import dev.assent.protocol.rpc.Command;
 import dev.assent.protocol.rpc.IdRange;
+import dev.assent.protocol.rpc.JoinKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -47,6 +51,7 @@ final class LeaderState {
     private final Set<LogRecord.HeuristicFound> heuristicsInFlight = new LinkedHashSet<>();
 
     private final RecentlySettledHeuristics settledHeuristics;
+    private final PendingAudits audits;
 
     /** Operator requests that wait for their record. Identical requests share one record. */
     private final Map<LogRecord, List<RequestId>> operators = new LinkedHashMap<>();
@@ -63,6 +68,7 @@ final class LeaderState {
         this.instanceEvents = new InstanceEventBatch();
         this.drain = new ShardDrain();
         this.settledHeuristics = new RecentlySettledHeuristics();
+        this.audits = new PendingAudits();
         timers.add(nowNanos + settings.forgetEveryNanos(), new TimerKey.OutcomeRetentionTimer(term));
     }
 
@@ -79,6 +85,7 @@ final class LeaderState {
         this.drain = other.drain.copy();
         this.heuristicsInFlight.addAll(other.heuristicsInFlight);
         this.settledHeuristics = other.settledHeuristics.copy();
+        this.audits = other.audits.copy();
         other.operators.forEach((record, waiting) -> operators.put(record, new ArrayList<>(waiting)));
     }
 
@@ -103,6 +110,10 @@ final class LeaderState {
 
     ShardDrain drain() {
         return drain;
+    }
+
+    PendingAudits audits() {
+        return audits;
     }
 
     TransactionTable transactions() {
@@ -132,7 +143,8 @@ final class LeaderState {
     }
 
     private void restore(Transaction tx, TransactionStepContext context) {
-        transactions.add(Optional.empty(), tx, context.history().resumed(tx, context), context.nowNanos());
+        transactions.add(
+                Optional.empty(), Optional.empty(), tx, context.history().resumed(tx, context), context.nowNanos());
     }
 
     // ---- transactions ----
@@ -212,24 +224,48 @@ final class LeaderState {
     /** Opens a transaction on the first message about its xid. An xid can be opened only once. */
     void openActive(TransactionId xid, long timeoutNanos, TransactionStepContext context) {
         Optional<InstanceId> owner = leases.ownerOf(xid.seq());
+        Identity identity = ownerOf(xid).orElse(Identity.ANONYMOUS);
         close(xid);
-        open(xid, owner, timeoutNanos, context);
+        open(xid, owner, identity, timeoutNanos, context);
     }
 
     private void open(
-            TransactionId xid, Optional<InstanceId> owner, long timeoutNanos, TransactionStepContext context) {
+            TransactionId xid,
+            Optional<InstanceId> owner,
+            Identity identity,
+            long timeoutNanos,
+            TransactionStepContext context) {
         long nowNanos = context.nowNanos();
         Active tx = new Active(xid, List.of(), nowNanos + settings.timeoutFor(timeoutNanos));
-        transactions.add(owner, tx, context.history().opened(tx, nameOf(owner, context), nowNanos), nowNanos);
+        Timeline timeline = context.history().opened(tx, nameOf(owner, identity, context), nowNanos);
+        transactions.add(owner, Optional.of(identity), tx, timeline, nowNanos);
     }
 
     /** Aborts a transaction that is not open yet. */
     void closeAborted(TransactionId xid, AbortCause cause, TransactionStepContext context) {
-        context.history().rolledBack(xid, nameOf(leases.ownerOf(xid.seq()), context), cause, context.nowNanos());
+        String name = nameOf(leases.ownerOf(xid.seq()), ownerOf(xid).orElse(Identity.ANONYMOUS), context);
+        context.history().rolledBack(xid, name, cause, context.nowNanos());
         close(xid);
     }
 
-    private static String nameOf(Optional<InstanceId> owner, TransactionStepContext context) {
+    /** Returns the owner of a transaction in memory or of an unopened xid, if this leader knows it. */
+    Optional<Identity> ownerOf(TransactionId xid) {
+        TransactionTable.Entry inMemory = transactions.find(xid);
+        if (inMemory != null) {
+            return inMemory.identity();
+        }
+        return isUnopened(xid) ? leases.callerOf(xid.seq()).map(Caller::identity) : Optional.empty();
+    }
+
+    /** Returns whether an xid of this shard is leased in this term and still unused. */
+    boolean isUnopened(TransactionId xid) {
+        return xid.term() == term && leases.isUnopened(xid.seq());
+    }
+
+    private static String nameOf(Optional<InstanceId> owner, Identity identity, TransactionStepContext context) {
+        if (!identity.isAnonymous()) {
+            return identity.name();
+        }
         return owner.isEmpty() ? "" : context.instances().nameOf(owner.get());
     }
 
@@ -242,16 +278,32 @@ final class LeaderState {
     }
 
     /** Opens a transaction with an ID from the leader's own range. */
-    TransactionId openOwn(ShardIdentity identity, long timeoutNanos, TransactionStepContext context) {
+    TransactionId openOwn(ShardIdentity identity, Identity owner, long timeoutNanos, TransactionStepContext context) {
         TransactionId xid = new TransactionId(identity.cluster(), identity.shard(), term, leases.openOwn());
-        open(xid, Optional.empty(), timeoutNanos, context);
+        open(xid, Optional.empty(), owner, timeoutNanos, context);
         return xid;
     }
 
     /** Returns whether the memory limits prevent opening a transaction with this xid. */
     boolean isFullFor(TransactionId xid) {
         Optional<InstanceId> owner = leases.ownerOf(xid.seq());
-        return isFull() || (owner.isPresent() && exceedsInstanceQuota(owner.get()));
+        return isFull()
+                || (owner.isPresent() && exceedsInstanceQuota(owner.get()))
+                || leases.callerOf(xid.seq()).filter(this::exceedsQuota).isPresent();
+    }
+
+    /** Returns whether the identity has half of the shard's transactions or memory. Instances cost nothing to create. */
+    boolean exceedsQuota(Caller caller) {
+        return exceedsMemoryQuota(caller)
+                || (!caller.identity().isAnonymous()
+                        && 2L * transactions.memory().transactionsOf(caller.identity()) >= settings.maxTransactions());
+    }
+
+    private boolean exceedsMemoryQuota(Caller caller) {
+        long quotaBytes = settings.maxTransactionBytes() / 2;
+        return transactions.memory().bytes() >= quotaBytes
+                && !caller.identity().isAnonymous()
+                && transactions.memory().bytesOf(caller) >= quotaBytes;
     }
 
     /** Returns whether the memory limits prevent opening any transaction. */
@@ -279,8 +331,10 @@ final class LeaderState {
      * Returns whether the memory limits prevent this instance from enlisting a branch. One instance must not starve the
      * others.
      */
-    boolean mayNotEnlist(InstanceId instance) {
-        return transactions.memory().bytes() >= settings.maxTransactionBytes() || exceedsInstanceQuota(instance);
+    boolean mayNotEnlist(InstanceId instance, Caller caller) {
+        return transactions.memory().bytes() >= settings.maxTransactionBytes()
+                || exceedsInstanceQuota(instance)
+                || exceedsMemoryQuota(caller);
     }
 
     private boolean exceedsInstanceQuota(InstanceId instance) {
@@ -292,14 +346,14 @@ final class LeaderState {
 
     // ---- leases and instances ----
 
-    void lease(InstanceId instance, long nowNanos, List<Effect> out) {
-        if (leases.countOf(instance) < MAX_LEASES_PER_INSTANCE) {
-            IdRange idRange = leases.lease(instance, nowNanos);
+    void lease(InstanceId instance, Caller caller, JoinKey secret, long nowNanos, List<Effect> out) {
+        if (leases.countOf(instance) < MAX_LEASES_PER_INSTANCE && leases.mayLease(caller.identity(), nowNanos)) {
+            IdRange idRange = leases.lease(instance, caller, nowNanos);
             timers.add(nowNanos + settings.leaseNanos(), new TimerKey.IdRangeLeaseTimer());
             // Only nested transactions may use this range during a pause, so the instance must learn of the pause
             // first.
             drain.inform(instance, term, out);
-            out.add(new Send(instance, new Command.Lease(idRange, settings.leaseNanos())));
+            out.add(new Send(instance, new Command.Lease(idRange, settings.leaseNanos(), secret.ofRange(idRange))));
         }
     }
 
@@ -377,15 +431,24 @@ final class LeaderState {
     // ---- heuristics and operator requests ----
 
     /**
-     * Logs that a branch of an aborted transaction was committed heuristically. Beyond {@link #MAX_REPORTED_HEURISTICS}
-     * nothing is logged; the branch keeps its commit marker and reports it again.
+     * Logs that a branch of an aborted transaction was committed heuristically. Beyond {@link #MAX_REPORTED_HEURISTICS},
+     * or the quota of an authenticated resource, nothing is logged; the branch keeps its commit marker and reports it again.
      */
-    void foundCommitted(LogRecord.HeuristicFound found, long nowNanos, List<Effect> out) {
+    void foundCommitted(LogRecord.HeuristicFound found, Identity reporter, long nowNanos, List<Effect> out) {
         boolean isKnown = isUnsettled(found) || settledHeuristics.contains(found, nowNanos);
-        boolean isFull = state.heuristicsCount() + heuristicsInFlight.size() >= MAX_REPORTED_HEURISTICS;
+        boolean isFull = reporter.isAnonymous()
+                ? state.heuristicsCount() + heuristicsInFlight.size() >= MAX_REPORTED_HEURISTICS
+                : findingsOf(found.branch().resource()) >= AccessGate.MAX_REPORTED_FINDINGS;
         if (!isKnown && !isFull && heuristicsInFlight.add(found)) {
             out.add(new Append(found));
         }
+    }
+
+    private long findingsOf(ResourceName resource) {
+        return state.heuristicsCount(resource)
+                + heuristicsInFlight.stream()
+                        .filter(found -> found.branch().resource().equals(resource))
+                        .count();
     }
 
     /** Records that an operator has asked to settle the heuristic. */
@@ -433,7 +496,7 @@ final class LeaderState {
 
     /** Returns all requests that wait for an answer. */
     List<RequestId> waiting() {
-        List<RequestId> waiting = new ArrayList<>();
+        List<RequestId> waiting = new ArrayList<>(audits.waiting());
         operators.values().forEach(waiting::addAll);
         transactions.forEach(tx -> tx.waiters().forEach(waiter -> waiting.add(waiter.request())));
         return waiting;

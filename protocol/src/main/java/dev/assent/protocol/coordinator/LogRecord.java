@@ -3,6 +3,8 @@ package dev.assent.protocol.coordinator;
 import dev.assent.api.BranchId;
 import dev.assent.api.ClusterId;
 import dev.assent.api.TransactionId;
+import dev.assent.protocol.access.AuditedAction;
+import dev.assent.protocol.access.Identity;
 import dev.assent.protocol.rpc.IdRange;
 import java.util.List;
 
@@ -104,7 +106,7 @@ public sealed interface LogRecord {
      * in force until a matching {@link Settled} is applied. For any other branch of a logged 3PC abort, it counts as
      * the acknowledgement.
      *
-     * @param operator the operator's name
+     * @param operator the operator's identity
      * @param reason a human-readable reason
      */
     record Abandoned(TransactionId xid, BranchId branch, String operator, String reason) implements LogRecord {}
@@ -112,13 +114,25 @@ public sealed interface LogRecord {
     /**
      * An operator resolves a heuristic, or acknowledges on behalf of an abandoned branch.
      *
-     * @param operator the operator's name
+     * @param operator the operator's identity
      * @param reason a human-readable reason
      */
     record Settled(TransactionId xid, BranchId branch, String operator, String reason) implements LogRecord {
         /** Creates the record for a participant that has acknowledged its abandoned Cancel. */
         static Settled byParticipant(TransactionId xid, BranchId branch) {
             return new Settled(xid, branch, "the participant", "it acknowledged that the Cancel is abandoned");
+        }
+    }
+
+    /**
+     * An operator or admin acted. The record changes only the audit log.
+     *
+     * @param atMillis the leader's wall-clock time; 0 until the driver sets it
+     */
+    record Audited(long atMillis, Identity identity, AuditedAction action) implements LogRecord {
+        /** Returns a copy with the given time. */
+        public Audited at(long millis) {
+            return new Audited(millis, identity, action);
         }
     }
 }

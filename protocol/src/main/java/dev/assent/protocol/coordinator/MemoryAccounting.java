@@ -2,6 +2,9 @@ package dev.assent.protocol.coordinator;
 
 import dev.assent.api.BranchId;
 import dev.assent.api.InstanceId;
+import dev.assent.api.ResourceName;
+import dev.assent.protocol.access.Caller;
+import dev.assent.protocol.access.Identity;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -29,9 +32,14 @@ final class MemoryAccounting {
     /** The instance charged for each TCC branch, whose ID names no instance. */
     private final Map<BranchId, InstanceId> tccOwners = new LinkedHashMap<>();
 
+    private final Map<Identity, Integer> transactionsByIdentity = new LinkedHashMap<>();
+    private final Map<ResourceName, Integer> branchesByResource = new LinkedHashMap<>();
+
     MemoryAccounting copy() {
         MemoryAccounting copy = new MemoryAccounting();
         copy.bytes = bytes;
+        copy.transactionsByIdentity.putAll(transactionsByIdentity);
+        copy.branchesByResource.putAll(branchesByResource);
         copy.byInstance.putAll(byInstance);
         copy.tccOwners.putAll(tccOwners);
         return copy;
@@ -45,6 +53,28 @@ final class MemoryAccounting {
     /** Returns the bytes charged to the instance. */
     long bytesOf(InstanceId instance) {
         return byInstance.getOrDefault(instance, 0L);
+    }
+
+    /** Returns the bytes of the caller's transactions and of the branches of its resources. */
+    long bytesOf(Caller caller) {
+        long sum = TRANSACTION_BYTES * transactionsOf(caller.identity());
+        for (ResourceName resource : caller.resources()) {
+            sum += BRANCH_BYTES * branchesByResource.getOrDefault(resource, 0);
+        }
+        return sum;
+    }
+
+    int transactionsOf(Identity owner) {
+        return transactionsByIdentity.getOrDefault(owner, 0);
+    }
+
+    /** Counts a transaction of the identity in or out. */
+    void count(Identity owner, int change) {
+        transactionsByIdentity.merge(owner, change, MemoryAccounting::sumOrNone);
+    }
+
+    private static @Nullable Integer sumOrNone(Integer had, Integer plus) {
+        return had + plus == 0 ? null : had + plus;
     }
 
     void add(Optional<InstanceId> owner, Transaction transaction) {
@@ -83,12 +113,14 @@ final class MemoryAccounting {
                 tccOwners.put(transaction.branch(i), owner);
             }
             charge(owner, BRANCH_BYTES);
+            branchesByResource.merge(transaction.branch(i).resource(), 1, MemoryAccounting::sumOrNone);
         }
     }
 
     private void removeBranch(BranchId branch) {
         InstanceId owner = branch.isTcc() ? tccOwners.remove(branch) : branch.instance();
         charge(owner, -BRANCH_BYTES);
+        branchesByResource.merge(branch.resource(), -1, MemoryAccounting::sumOrNone);
     }
 
     private void charge(@Nullable InstanceId owner, long deltaBytes) {

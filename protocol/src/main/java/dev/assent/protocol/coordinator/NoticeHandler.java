@@ -11,9 +11,9 @@ import dev.assent.protocol.coordinator.Transaction.Aborting;
 import dev.assent.protocol.coordinator.Transaction.Committing;
 import dev.assent.protocol.coordinator.Transaction.Ending;
 import dev.assent.protocol.rpc.BranchReport;
+import dev.assent.protocol.rpc.Command;
 import dev.assent.protocol.rpc.Command.Refusal;
 import dev.assent.protocol.rpc.Command.RowVerdict;
-import dev.assent.protocol.rpc.Command;
 import dev.assent.protocol.rpc.Notice;
 import java.util.List;
 import java.util.Optional;
@@ -47,7 +47,7 @@ final class NoticeHandler {
         } else if (notice instanceof Notice.AcceptorAnswered answered) {
             acceptor(from, answered, context, out);
         } else if (notice instanceof Notice.IdRangeRequested) {
-            leader.lease(from, context.nowNanos(), out);
+            leader.lease(from, context.instances().callerOf(from), identity.secret(), context.nowNanos(), out);
         } else if (notice instanceof Notice.DrainReported report) {
             leader.drain().reported(from, report, leader, context, out);
         } else if (notice instanceof Notice.IdRangeReturned returned) {
@@ -63,13 +63,15 @@ final class NoticeHandler {
             out.add(refuse(from, xid, branch, routingError.get().toEnlistRefusal()));
         } else if (!mayHold(from, branch, context) || !context.instances().serves(from, branch.resource())) {
             out.add(refuse(from, xid, branch, Refusal.NOT_YOURS));
-        } else if (leader.mayNotEnlist(from) && isNewBranchOfActiveTransaction(xid, branch)) {
+        } else if (leader.mayNotEnlist(from, context.instances().callerOf(from))
+                && isNewBranchOfActiveTransaction(xid, branch)) {
             out.add(refuse(from, xid, branch, Refusal.OVERLOADED));
         } else if (!leader.deliverIfInMemory(xid, new TransactionInput.Enlisted(from, branch), context, out)) {
             LoggedStatus status = leader.loggedStatus(xid);
             if (status != LoggedStatus.UNOPENED) {
                 out.add(LoggedStatusAnswers.enlist(status, from, xid, branch));
-            } else if (leader.isFullFor(xid) || leader.mayNotEnlist(from)) {
+            } else if (leader.isFullFor(xid)
+                    || leader.mayNotEnlist(from, context.instances().callerOf(from))) {
                 leader.close(xid);
                 out.add(refuse(from, xid, branch, Refusal.OVERLOADED));
             } else {
@@ -132,7 +134,7 @@ final class NoticeHandler {
                 || !leader.deliverIfInMemory(xid, input, context, out);
         if (isOver && isHeuristic && closeAndGetStatus(xid).isAborted()) {
             LogRecord.HeuristicFound found = new LogRecord.HeuristicFound(xid, branch, HeuristicKind.COMMITTED);
-            leader.foundCommitted(found, context.nowNanos(), out);
+            leader.foundCommitted(found, context.instances().callerOf(from).identity(), context.nowNanos(), out);
         }
     }
 

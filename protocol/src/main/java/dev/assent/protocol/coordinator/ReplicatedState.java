@@ -1,6 +1,7 @@
 package dev.assent.protocol.coordinator;
 
 import dev.assent.api.BranchId;
+import dev.assent.api.ResourceName;
 import dev.assent.api.TransactionId;
 import dev.assent.protocol.Decision;
 import dev.assent.protocol.coordinator.LogRecord.Abandoned;
@@ -15,9 +16,12 @@ import dev.assent.protocol.coordinator.LogRecord.PreCommitStarted;
 import dev.assent.protocol.coordinator.LogRecord.Settled;
 import dev.assent.protocol.rpc.IdRange;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -31,6 +35,9 @@ import java.util.TreeMap;
  * <p>Thread-safe: the replica's applier writes while the shard's core reads. Each method sees only whole records.
  */
 public final class ReplicatedState {
+    /** The number of audit records that a shard keeps. */
+    public static final int MAX_AUDIT_RECORDS = 10_000;
+
     private Optional<ClusterCreated> cluster = Optional.empty();
     private Optional<LeaderStarted> leader = Optional.empty();
     private long leaderTerm;
@@ -40,6 +47,11 @@ public final class ReplicatedState {
     private final BranchMap<Abandoned> abandoned = new BranchMap<>();
     private final BranchMap<Settled> settled = new BranchMap<>();
     private final PreCommitTable preCommits = new PreCommitTable();
+
+    private final Map<ResourceName, Integer> heuristicsByResource = new TreeMap<>();
+
+    /** Oldest first. A set, because the driver may submit a record twice. */
+    private final Set<LogRecord.Audited> audit = new LinkedHashSet<>();
 
     /** Creates the state of an empty log. */
     public ReplicatedState() {}
@@ -75,6 +87,11 @@ public final class ReplicatedState {
             return applyPreCommit(entryTerm, started);
         } else if (record instanceof AbortDecided aborted) {
             return preCommits.decide(aborted.xid(), Decision.ABORT);
+        } else if (record instanceof LogRecord.Audited audited) {
+            if (audit.add(audited) && audit.size() > MAX_AUDIT_RECORDS) {
+                audit.remove(audit.iterator().next());
+            }
+            return true;
         } else if (record instanceof ClusterCreated created) {
             if (cluster.isPresent()) {
                 return false;
@@ -167,9 +184,13 @@ public final class ReplicatedState {
             case COMMITTED -> !isListed && !outcomes.isSet(found.xid()) && isOfThisShard(found.xid());
         };
         // A branch cannot contradict a decision that the branches have not made yet.
-        return fits
-                && !preCommits.isUndecided(found.xid())
-                && heuristics.putIfAbsent(found.xid(), found.branch(), found);
+        return fits && !preCommits.isUndecided(found.xid()) && addHeuristic(found);
+    }
+
+    private boolean addHeuristic(HeuristicFound found) {
+        boolean isNew = heuristics.putIfAbsent(found.xid(), found.branch(), found);
+        heuristicsByResource.merge(found.branch().resource(), isNew ? 1 : 0, Integer::sum);
+        return isNew;
     }
 
     /**
@@ -197,6 +218,10 @@ public final class ReplicatedState {
 
     private boolean applySettled(Settled settlement) {
         boolean closesHeuristic = heuristics.remove(settlement.xid(), settlement.branch());
+        if (closesHeuristic) {
+            heuristicsByResource.computeIfPresent(
+                    settlement.branch().resource(), (same, count) -> count == 1 ? null : count - 1);
+        }
         boolean closesAbandoned = abandoned.remove(settlement.xid(), settlement.branch());
         if ((closesHeuristic || closesAbandoned) && decisions.containsKey(settlement.xid())) {
             settled.putIfAbsent(settlement.xid(), settlement.branch(), settlement);
@@ -287,6 +312,16 @@ public final class ReplicatedState {
         return heuristics.size();
     }
 
+    /** Returns the number of unsettled heuristics of one resource. */
+    synchronized int heuristicsCount(ResourceName resource) {
+        return heuristicsByResource.getOrDefault(resource, 0);
+    }
+
+    /** Returns the audit log, oldest first. */
+    public synchronized List<LogRecord.Audited> audit() {
+        return List.copyOf(audit);
+    }
+
     /** Returns the transactions with an unsettled heuristic, ended or not, oldest first. */
     public synchronized List<TransactionId> withHeuristics() {
         return heuristics.xids();
@@ -344,7 +379,8 @@ public final class ReplicatedState {
                 abandoned.all(),
                 settled.all(),
                 preCommits.open(),
-                preCommits.aborted());
+                preCommits.aborted(),
+                audit());
     }
 
     /** Replaces the whole state with the snapshot. */
@@ -356,7 +392,10 @@ public final class ReplicatedState {
         snapshot.decisions().forEach(decided -> decisions.put(decided.xid(), decided));
         outcomes.restore(snapshot.outcomes(), snapshot.forgotten());
         heuristics.clear();
-        snapshot.heuristics().forEach(found -> heuristics.putIfAbsent(found.xid(), found.branch(), found));
+        heuristicsByResource.clear();
+        snapshot.heuristics().forEach(this::addHeuristic);
+        audit.clear();
+        audit.addAll(snapshot.audit());
         abandoned.clear();
         snapshot.abandoned()
                 .forEach(abandonment -> abandoned.putIfAbsent(abandonment.xid(), abandonment.branch(), abandonment));

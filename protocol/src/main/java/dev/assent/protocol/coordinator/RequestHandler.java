@@ -2,9 +2,10 @@ package dev.assent.protocol.coordinator;
 
 import dev.assent.api.BranchId;
 import dev.assent.api.TransactionId;
+import dev.assent.protocol.access.Caller;
 import dev.assent.protocol.coordinator.Effect.Reply;
-import dev.assent.protocol.rpc.Answer.Reason;
 import dev.assent.protocol.rpc.Answer;
+import dev.assent.protocol.rpc.Answer.Reason;
 import dev.assent.protocol.rpc.Request;
 import java.util.List;
 import java.util.Optional;
@@ -19,9 +20,9 @@ final class RequestHandler {
         this.leader = leader;
     }
 
-    void on(RequestId id, Request request, TransactionStepContext context, List<Effect> out) {
+    void on(RequestId id, Request request, Caller caller, TransactionStepContext context, List<Effect> out) {
         if (request instanceof Request.Begin begin) {
-            begin(id, begin, context, out);
+            begin(id, begin, caller, context, out);
         } else if (request instanceof Request.Commit commit) {
             commit(id, commit, context, out);
         } else if (request instanceof Request.Rollback rollback) {
@@ -34,20 +35,23 @@ final class RequestHandler {
             abandon(id, abandon, context, out);
         } else if (request instanceof Request.Settle settle) {
             settle(id, settle, context, out);
+        } else if (request instanceof Request.Audit) {
+            out.add(new Reply(id, new Answer.Done()));
         }
     }
 
-    private void begin(RequestId id, Request.Begin begin, TransactionStepContext context, List<Effect> out) {
+    private void begin(
+            RequestId id, Request.Begin begin, Caller caller, TransactionStepContext context, List<Effect> out) {
         if (begin.xid().isEmpty()) {
             if (leader.drain().refusesBegin(leader, context, out)) {
                 String detail = "the shard's leader is about to change; retry, on any node";
                 out.add(new Reply(id, new Answer.Refused(Reason.DRAINING, 0, detail)));
                 return;
             }
-            if (refuseIfFull(id, leader.isFull(), out)) {
+            if (refuseIfFull(id, leader.isFull() || leader.exceedsQuota(caller), out)) {
                 return;
             }
-            TransactionId xid = leader.openOwn(identity, begin.timeoutNanos(), context);
+            TransactionId xid = leader.openOwn(identity, caller.identity(), begin.timeoutNanos(), context);
             leader.deliver(xid, new TransactionInput.Begun(id), context, out);
             return;
         }
@@ -209,7 +213,7 @@ final class RequestHandler {
                     new Answer.Refused(
                             Reason.TOO_MANY_TRANSACTIONS,
                             0,
-                            "the shard has reached its transaction limit, in total or for this instance; retry"
+                            "the shard has reached its transaction limit, in total or for this caller; retry"
                                     + " later")));
         }
         return isFull;

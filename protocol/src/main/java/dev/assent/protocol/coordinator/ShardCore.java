@@ -5,6 +5,7 @@ import static dev.assent.protocol.coordinator.TransactionStepContext.refuse;
 
 import dev.assent.api.InstanceId;
 import dev.assent.api.TransactionId;
+import dev.assent.protocol.access.Role;
 import dev.assent.protocol.coordinator.Effect.Append;
 import dev.assent.protocol.coordinator.Effect.Reply;
 import dev.assent.protocol.coordinator.Effect.Send;
@@ -191,6 +192,11 @@ public final class ShardCore implements CoordinatorCore {
                 leader, new TransactionStepContext(settings, state, instances, history, term(), false, nowNanos));
     }
 
+    @Override
+    public List<LogRecord.Audited> audit() {
+        return state.audit();
+    }
+
     // ---- leadership ----
 
     private void onApplied(Input.Applied applied, long nowNanos, List<Effect> out) {
@@ -259,7 +265,9 @@ public final class ShardCore implements CoordinatorCore {
             out.add(new Reply(requested.id(), notLeader(0)));
             return;
         }
-        if (!requested.ifVersion().isEmpty() && requested.request() instanceof TransactionMessage about) {
+        if (!requested.ifVersion().isEmpty()
+                && requested.caller().has(Role.OPERATOR)
+                && requested.request() instanceof TransactionMessage about) {
             Optional<TransactionView> changed =
                     view(about.xid(), nowNanos).filter(now -> !now.version().equals(requested.ifVersion()));
             if (changed.isPresent()) {
@@ -270,13 +278,18 @@ public final class ShardCore implements CoordinatorCore {
                 return;
             }
         }
-        new RequestHandler(identity, leader.get())
-                .on(requested.id(), requested.request(), context(leader.get(), nowNanos), out);
+        new AccessGate(identity, leader.get(), context(leader.get(), nowNanos), out)
+                .on(requested.id(), requested.request(), requested.caller());
+        if (requested.audit().isPresent()) {
+            LogRecord.Audited record = new LogRecord.Audited(
+                    0, requested.caller().identity(), requested.audit().get());
+            leader.get().audits().record(requested.id(), record, out);
+        }
     }
 
     private void onNotice(InstanceId from, Notice notice, long nowNanos, List<Effect> out) {
         if (leader.isPresent()) {
-            new NoticeHandler(identity, leader.get()).on(from, notice, context(leader.get(), nowNanos), out);
+            new AccessGate(identity, leader.get(), context(leader.get(), nowNanos), out).on(from, notice);
         } else if (notice instanceof Notice.Enlist enlist) {
             out.add(refuse(from, enlist.xid(), enlist.branch(), Command.Refusal.NOT_LEADER));
         } else if (notice instanceof Notice.DecisionQueried query) {

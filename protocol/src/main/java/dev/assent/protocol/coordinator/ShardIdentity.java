@@ -1,6 +1,7 @@
 package dev.assent.protocol.coordinator;
 
 import dev.assent.api.ClusterId;
+import dev.assent.protocol.rpc.JoinKey;
 
 /**
  * Identifies a shard's core.
@@ -10,5 +11,11 @@ import dev.assent.api.ClusterId;
  * @param node the node that the core runs on
  * @param loop a random ID of this run of the shard loop, so that a restarted loop cannot mistake an old record for its
  *     own
+ * @param secret a random key of this run, from which all join tokens derive
  */
-public record ShardIdentity(ClusterId cluster, int shard, NodeId node, long loop) {}
+public record ShardIdentity(ClusterId cluster, int shard, NodeId node, long loop, JoinKey secret) {
+    /** Identifies a core that issues no join tokens. */
+    public ShardIdentity(ClusterId cluster, int shard, NodeId node, long loop) {
+        this(cluster, shard, node, loop, JoinKey.NONE);
+    }
+}

@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param preCommits the three-phase commits that have not ended, sorted by xid
  * @param abortedPreCommits the three-phase commits of the leader's term that aborted and ended, sorted; kept to detect duplicate
  *     records
+ * @param audit the latest actions of operators, oldest first
  */
 public record StateSnapshot(
         Optional<LogRecord.ClusterCreated> cluster,
@@ -33,7 +34,8 @@ public record StateSnapshot(
         List<LogRecord.Abandoned> abandoned,
         List<LogRecord.Settled> settled,
         List<PreCommit> preCommits,
-        List<TransactionId> abortedPreCommits) {
+        List<TransactionId> abortedPreCommits,
+        List<LogRecord.Audited> audit) {
     public StateSnapshot {
         decisions = List.copyOf(decisions);
         outcomes = List.copyOf(outcomes);
@@ -43,6 +45,7 @@ public record StateSnapshot(
         settled = List.copyOf(settled);
         preCommits = List.copyOf(preCommits);
         abortedPreCommits = List.copyOf(abortedPreCommits);
+        audit = List.copyOf(audit);
     }
 
     /** The snapshot of an empty log. */
@@ -50,6 +53,7 @@ public record StateSnapshot(
             Optional.empty(),
             Optional.empty(),
             0,
+            List.of(),
             List.of(),
             List.of(),
             List.of(),

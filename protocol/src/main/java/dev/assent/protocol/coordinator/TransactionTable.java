@@ -2,6 +2,7 @@ package dev.assent.protocol.coordinator;
 
 import dev.assent.api.InstanceId;
 import dev.assent.api.TransactionId;
+import dev.assent.protocol.access.Identity;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -23,15 +24,26 @@ final class TransactionTable {
     /** Holds one transaction through all its states. */
     static final class Entry {
         private final Optional<InstanceId> owner;
+        private final Optional<Identity> identity;
         private final @Nullable Timeline timeline;
         private Transaction transaction;
         private long timerNanos;
 
-        private Entry(Optional<InstanceId> owner, Transaction transaction, @Nullable Timeline timeline) {
+        private Entry(
+                Optional<InstanceId> owner,
+                Optional<Identity> identity,
+                Transaction transaction,
+                @Nullable Timeline timeline) {
+            this.identity = identity;
             this.timeline = timeline;
             this.owner = owner;
             this.transaction = transaction;
             this.timerNanos = Long.MAX_VALUE;
+        }
+
+        /** Returns the owner, or empty if the transaction was restored from the log or for a failing Cancel. */
+        Optional<Identity> identity() {
+            return identity;
         }
 
         Transaction transaction() {
@@ -67,7 +79,7 @@ final class TransactionTable {
     TransactionTable copy(TimerScheduler newScheduler) {
         TransactionTable copy = new TransactionTable(newScheduler, memory.copy());
         entries.forEach((xid, entry) -> {
-            Entry itsEntry = new Entry(entry.owner, entry.transaction, null);
+            Entry itsEntry = new Entry(entry.owner, entry.identity, entry.transaction, null);
             itsEntry.timerNanos = entry.timerNanos;
             copy.entries.put(xid, itsEntry);
         });
@@ -94,8 +106,14 @@ final class TransactionTable {
      *
      * @param owner the instance that is charged for its memory
      */
-    void add(Optional<InstanceId> owner, Transaction transaction, @Nullable Timeline timeline, long nowNanos) {
-        Entry entry = new Entry(owner, transaction, timeline);
+    void add(
+            Optional<InstanceId> owner,
+            Optional<Identity> identity,
+            Transaction transaction,
+            @Nullable Timeline timeline,
+            long nowNanos) {
+        Entry entry = new Entry(owner, identity, transaction, timeline);
+        identity.ifPresent(it -> memory.count(it, 1));
         entries.put(transaction.xid(), entry);
         memory.add(owner, transaction);
         arm(entry, nowNanos);
@@ -112,6 +130,7 @@ final class TransactionTable {
         Entry gone = entries.remove(xid);
         if (gone != null) {
             memory.remove(gone.owner, gone.transaction);
+            gone.identity.ifPresent(it -> memory.count(it, -1));
         }
     }
 

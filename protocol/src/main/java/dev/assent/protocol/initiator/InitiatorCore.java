@@ -250,7 +250,7 @@ public final class InitiatorCore {
     static boolean isFinal(Answer answer) {
         if (answer instanceof Answer.Refused refused) {
             return switch (refused.reason()) {
-                case FOREIGN, INVALID, WRONG_SHARD -> true;
+                case FOREIGN, INVALID, WRONG_SHARD, DENIED -> true;
                 case NOT_LEADER, STALE_BEGIN, TOO_MANY_TRANSACTIONS, DRAINING, NOT_APPLICABLE -> false;
             };
         }

@@ -7,8 +7,22 @@ import java.util.List;
 
 /** The coordinator's response to a {@link Request} from an initiator or an operator. */
 public sealed interface Answer {
-    /** The transaction is open. */
-    record Begun(TransactionId xid, long timeoutNanos) implements Answer {}
+    /**
+     * The transaction is open.
+     *
+     * @param token the join token if the leader chose the ID and uses TLS; otherwise 0
+     */
+    record Begun(TransactionId xid, long timeoutNanos, long token) implements Answer {
+        public Begun(TransactionId xid, long timeoutNanos) {
+            this(xid, timeoutNanos, 0);
+        }
+
+        /** Omits the token. */
+        @Override
+        public String toString() {
+            return "Begun[xid=" + xid + ", timeoutNanos=" + timeoutNanos + "]";
+        }
+    }
 
     /**
      * The transaction committed. This result is final.
@@ -62,6 +76,8 @@ public sealed interface Answer {
         FOREIGN,
         WRONG_SHARD,
         INVALID,
+        /** The caller neither owns the transaction nor has the required role. */
+        DENIED,
         /** The begin request uses a sequence number that was used before. */
         STALE_BEGIN,
         /** The shard has reached its limit of open transactions. */

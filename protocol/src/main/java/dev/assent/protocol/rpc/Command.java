@@ -10,7 +10,12 @@ import java.util.List;
 /** A one-way message from the coordinator to a participant instance. */
 public sealed interface Command {
     /** Leases an ID range for new transactions. The instance must return the range within {@code leaseNanos}. */
-    record Lease(IdRange idRange, long leaseNanos) implements Command {}
+    record Lease(IdRange idRange, long leaseNanos, JoinKey key) implements Command {
+        /** Creates the lease of a node without TLS. */
+        public Lease(IdRange idRange, long leaseNanos) {
+            this(idRange, leaseNanos, JoinKey.NONE);
+        }
+    }
 
     /**
      * The leader pauses or resumes new transactions, because it is about to transfer its leadership. The response to a
@@ -92,6 +97,8 @@ public sealed interface Command {
         OVERLOADED,
         /** The branch belongs to another instance. */
         NOT_YOURS,
+        /** The join token is missing or wrong. */
+        DENIED,
         /** The shard never leased this sequence number. */
         INVALID,
         /** The node is not the leader of the xid's term, or is not ready. */

@@ -26,8 +26,25 @@ public sealed interface Notice {
      *
      * @param timeoutNanos the remaining timeout as the branch knows it, used if this message opens the transaction; 0
      *     means the cluster's default
+     * @param token the transaction's join token; see {@link JoinKey}
      */
-    record Enlist(TransactionId xid, BranchId branch, long timeoutNanos) implements Notice, BranchMessage {}
+    record Enlist(TransactionId xid, BranchId branch, long timeoutNanos, long token) implements Notice, BranchMessage {
+        /** Creates the message without a token, which only the driver knows. */
+        public Enlist(TransactionId xid, BranchId branch, long timeoutNanos) {
+            this(xid, branch, timeoutNanos, 0);
+        }
+
+        /** Returns a copy with the token. */
+        public Enlist withToken(long joinToken) {
+            return new Enlist(xid, branch, timeoutNanos, joinToken);
+        }
+
+        /** Omits the token. */
+        @Override
+        public String toString() {
+            return "Enlist[xid=" + xid + ", branch=" + branch + ", timeoutNanos=" + timeoutNanos + "]";
+        }
+    }
 
     /**
      * The vote of a branch.

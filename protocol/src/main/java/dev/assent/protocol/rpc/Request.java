@@ -43,8 +43,11 @@ public sealed interface Request {
     /** Queries the outcome of a transaction. If the leader has not seen the transaction yet, the query aborts it. */
     record OutcomeQuery(TransactionId xid) implements Request, TransactionMessage {}
 
-    /** The maximum length of an operator's name, in characters. */
-    int MAX_OPERATOR_LENGTH = 100;
+    /** Does nothing. It carries the audit record of an action that the shard does not perform itself. */
+    record Audit() implements Request {}
+
+    /** The maximum length of an operator's identity, in characters. */
+    int MAX_OPERATOR_LENGTH = 255;
 
     /** The maximum length of an operator's reason, in characters. */
     int MAX_REASON_LENGTH = 500;
@@ -58,7 +61,7 @@ public sealed interface Request {
     /**
      * An operator stops the wait for a branch.
      *
-     * @param operator the operator's name
+     * @param operator the operator's identity
      * @param reason a human-readable reason
      */
     record Abandon(TransactionId xid, BranchId branch, String operator, String reason)
@@ -71,7 +74,7 @@ public sealed interface Request {
     /**
      * An operator resolves a heuristic, or acknowledges on behalf of an abandoned branch.
      *
-     * @param operator the operator's name
+     * @param operator the operator's identity
      * @param reason a human-readable reason
      */
     record Settle(TransactionId xid, BranchId branch, String operator, String reason)

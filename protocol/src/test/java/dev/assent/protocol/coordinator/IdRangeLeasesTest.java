@@ -3,6 +3,7 @@ package dev.assent.protocol.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.assent.api.InstanceId;
+import dev.assent.protocol.access.Caller;
 import dev.assent.protocol.rpc.IdRange;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -35,7 +36,7 @@ class IdRangeLeasesTest {
                 long seq = draw.below(6 * IdRange.SIZE);
                 switch (draw.below(8)) {
                     case 0 -> {
-                        IdRange block = leases.lease(owner, nowNanos);
+                        IdRange block = leases.lease(owner, Caller.ANONYMOUS, nowNanos);
                         assertThat(blocks).doesNotContainKey(block.number());
                         blocks.put(block.number(), new Block(owner, nowNanos + LEASE_NANOS));
                         for (long n = block.firstSeq(); n < block.firstSeq() + IdRange.SIZE; n++) {
@@ -106,12 +107,12 @@ class IdRangeLeasesTest {
     @Test
     void lostInstanceKeepsItsLeasesUnlessThereAreTooMany() {
         IdRangeLeases leases = new IdRangeLeases(TERM, LEASE_NANOS);
-        IdRange block = leases.lease(Names.P1, 0);
+        IdRange block = leases.lease(Names.P1, Caller.ANONYMOUS, 0);
         leases.instanceLost(Names.P1);
         assertThat(leases.isUnopened(block.firstSeq())).isTrue();
 
         for (int others = 0; others < IdRangeLeases.MAX_OPEN; others++) {
-            leases.lease(Names.Q1, 0);
+            leases.lease(Names.Q1, Caller.ANONYMOUS, 0);
         }
         leases.instanceLost(Names.P1);
         assertThat(leases.isUnopened(block.firstSeq())).isFalse();
@@ -125,14 +126,14 @@ class IdRangeLeasesTest {
             assertThat(leases.openOwn()).isEqualTo(n);
         }
         assertThat(leases.openRanges()).isEmpty();
-        IdRange other = leases.lease(Names.P1, 0);
+        IdRange other = leases.lease(Names.P1, Caller.ANONYMOUS, 0);
         assertThat(leases.openOwn()).isEqualTo(new IdRange(TERM, other.number() + 1).firstSeq());
     }
 
     @Test
     void rangeOfAnotherTermIsNotReturned() {
         IdRangeLeases leases = new IdRangeLeases(TERM, LEASE_NANOS);
-        IdRange block = leases.lease(Names.P1, 0);
+        IdRange block = leases.lease(Names.P1, Caller.ANONYMOUS, 0);
         leases.returned(Names.P1, new IdRange(TERM - 1, block.number()));
         assertThat(leases.isUnopened(block.firstSeq())).isTrue();
         assertThat(leases.countOf(Names.P1)).isOne();

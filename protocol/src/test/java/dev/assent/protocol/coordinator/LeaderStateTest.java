@@ -3,6 +3,7 @@ package dev.assent.protocol.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.assent.api.TransactionId;
+import dev.assent.protocol.access.Identity;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +22,7 @@ class LeaderStateTest {
         ShardIdentity identity = new ShardIdentity(Names.CLUSTER, Names.SHARD, new NodeId("n1"), 1);
         TransactionId over = leader.openOwn(
                 identity,
+                Identity.ANONYMOUS,
                 SETTINGS.timeoutCapNanos(),
                 new TransactionStepContext(
                         SETTINGS,

@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
@@ -104,7 +105,9 @@ final class Names {
         List<String> words = new ArrayList<>();
         words.add(record.getClass().getSimpleName());
         for (RecordComponent component : record.getClass().getRecordComponents()) {
-            words.add(showComponent(record, component));
+            if (!Set.of("caller", "audit", "key", "token").contains(component.getName())) {
+                words.add(showComponent(record, component));
+            }
         }
         return String.join(" ", words);
     }

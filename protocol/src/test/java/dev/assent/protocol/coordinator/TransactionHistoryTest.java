@@ -11,6 +11,7 @@ import dev.assent.api.ResourceName;
 import dev.assent.api.TransactionId;
 import dev.assent.protocol.AbortCause;
 import dev.assent.protocol.Vote;
+import dev.assent.protocol.access.Caller;
 import dev.assent.protocol.coordinator.TransactionListing.Window;
 import dev.assent.protocol.rpc.Answer;
 import dev.assent.protocol.rpc.BranchReport;
@@ -120,7 +121,7 @@ class TransactionHistoryTest {
         String seen = s.enlist(X, A1).core().view(X, 0).orElseThrow().version();
         Request rollback = new Request.Rollback(X, AbortCause.of(AbortReason.ROLLED_BACK));
         RequestId id = new RequestId("test", 1);
-        s.vote(X, A1, Vote.YES).in(new Input.RequestReceived(id, rollback, seen));
+        s.vote(X, A1, Vote.YES).in(new Input.RequestReceived(id, rollback, seen, Caller.ANONYMOUS, Optional.empty()));
 
         assertThat(s.answers())
                 .singleElement()
@@ -128,7 +129,7 @@ class TransactionHistoryTest {
                         Answer.Refused.class,
                         refused -> assertThat(refused.reason()).isEqualTo(Answer.Reason.NOT_APPLICABLE));
         assertThat(s.stateOf(X)).isEqualTo("ACTIVE");
-        assertThat(s.in(new Input.RequestReceived(id, rollback, view(X).version()))
+        assertThat(s.in(new Input.RequestReceived(id, rollback, view(X).version(), Caller.ANONYMOUS, Optional.empty()))
                         .stateOf(X))
                 .isEqualTo("ABORTING");
     }

@@ -252,7 +252,7 @@ class TwoPhaseRulesTest {
     /** The initiator learns of the rollback only when it requests the commit, long after the branches rolled back. */
     @Test
     void initiatorReceivesTheReasonOfAnOperatorRollback() {
-        AbortCause cause = AbortCause.of(AbortReason.ROLLED_BACK, AbortCause.operatorReason("ann", "it locks"));
+        AbortCause cause = AbortCause.of(AbortReason.OPERATOR, "ann: it locks");
         ShardScenario s = ShardScenario.ready().enlist(X, A1).request(1, new Request.Rollback(X, cause));
         s.done(X, A1).afterHeartbeats(29_000, Names.P1, Names.P2, Names.Q1).commit(2, X, Names.callCounts(A1));
         assertThat(s.answers()).containsExactly(new Answer.Aborted(cause));

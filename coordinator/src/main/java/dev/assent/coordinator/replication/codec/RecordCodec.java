@@ -119,6 +119,8 @@ public final class RecordCodec {
             bytes.setSettled(mapping.toMessage(settled));
         } else if (record instanceof LogRecord.PreCommitStarted started) {
             bytes.setPreCommitStarted(mapping.toMessage(started));
+        } else if (record instanceof LogRecord.Audited audited) {
+            bytes.setAudited(RecordMapper.toMessage(audited));
         } else if (record instanceof LogRecord.AbortDecided aborted) {
             bytes.setAbortDecided(mapping.toMessage(aborted));
         } else {
@@ -149,6 +151,7 @@ public final class RecordCodec {
             case ABORT_DECIDED ->
                 to.add(new LogRecord.AbortDecided(
                         mapping.xid(record.getAbortDecided().getXid())));
+            case AUDITED -> to.add(RecordMapper.fromMessage(record.getAudited()));
             case RECORD_NOT_SET -> throw new IllegalArgumentException("unknown record type");
         }
     }

@@ -5,6 +5,7 @@ import dev.assent.api.ClusterId;
 import dev.assent.api.TransactionId;
 import dev.assent.proto.log.v1.Abandoned;
 import dev.assent.proto.log.v1.AbortDecided;
+import dev.assent.proto.log.v1.Audited;
 import dev.assent.proto.log.v1.Block;
 import dev.assent.proto.log.v1.ClusterCreated;
 import dev.assent.proto.log.v1.CommitDecided;
@@ -15,6 +16,8 @@ import dev.assent.proto.log.v1.PreCommitStarted;
 import dev.assent.proto.log.v1.Settled;
 import dev.assent.proto.log.v1.TransactionNumber;
 import dev.assent.protocol.Decision;
+import dev.assent.protocol.access.AuditedAction;
+import dev.assent.protocol.access.Identity;
 import dev.assent.protocol.coordinator.HeuristicKind;
 import dev.assent.protocol.coordinator.LogRecord;
 import dev.assent.protocol.coordinator.NodeId;
@@ -204,5 +207,24 @@ final class RecordMapper {
                 xid(message.getXid()), BranchId.parse(message.getBranch()), message.getOperator(), message.getReason());
         RecordValidator.checked(settled);
         return settled;
+    }
+
+    static Audited toMessage(LogRecord.Audited audited) {
+        return Audited.newBuilder()
+                .setAtMillis(audited.atMillis())
+                .setIdentity(audited.identity().name())
+                .setAction(audited.action().name())
+                .setTarget(audited.action().target())
+                .setReason(audited.action().reason())
+                .build();
+    }
+
+    static LogRecord.Audited fromMessage(Audited message) {
+        var audited = new LogRecord.Audited(
+                message.getAtMillis(),
+                new Identity(message.getIdentity()),
+                new AuditedAction(message.getAction(), message.getTarget(), message.getReason()));
+        RecordValidator.checked(audited);
+        return audited;
     }
 }

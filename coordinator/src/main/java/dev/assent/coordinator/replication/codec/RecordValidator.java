@@ -39,6 +39,8 @@ final class RecordValidator {
             checkBlock(forgotten.idRange().term(), forgotten.idRange().number());
         } else if (record instanceof LogRecord.Abandoned abandoned) {
             checkAuditFields(abandoned.operator(), abandoned.reason());
+        } else if (record instanceof LogRecord.Audited audited) {
+            checkAuditFields(audited.identity().name(), audited.action().reason());
         } else if (record instanceof LogRecord.Settled settled) {
             checkAuditFields(settled.operator(), settled.reason());
         }
@@ -58,7 +60,7 @@ final class RecordValidator {
     }
 
     private static void checkAuditFields(String operator, String reason) {
-        check(operator.length() <= Request.MAX_OPERATOR_LENGTH, "operator's name is longer than 100 characters");
+        check(operator.length() <= Request.MAX_OPERATOR_LENGTH, "operator's identity is longer than 255 characters");
         check(reason.length() <= Request.MAX_REASON_LENGTH, "reason is longer than 500 characters");
     }
 

@@ -114,6 +114,7 @@ public final class SnapshotCodec {
         image.settled().forEach(settled -> snapshot.addSettled(mapping.toMessage(settled)));
         image.preCommits().forEach(preCommit -> snapshot.addPreCommits(mapping.toMessage(preCommit)));
         image.abortedPreCommits().forEach(xid -> snapshot.addRevoked(mapping.number(xid)));
+        image.audit().forEach(audited -> snapshot.addAudit(RecordMapper.toMessage(audited)));
         content.membersEver().forEach(node -> snapshot.addMembersEver(node.value()));
         return snapshot.build();
     }
@@ -137,7 +138,8 @@ public final class SnapshotCodec {
                 snapshot.getAbandonedList().stream().map(mapping::fromMessage).toList(),
                 snapshot.getSettledList().stream().map(mapping::fromMessage).toList(),
                 snapshot.getPreCommitsList().stream().map(mapping::fromMessage).toList(),
-                snapshot.getRevokedList().stream().map(mapping::xid).toList());
+                snapshot.getRevokedList().stream().map(mapping::xid).toList(),
+                snapshot.getAuditList().stream().map(RecordMapper::fromMessage).toList());
     }
 
     private static BitRow.Builder toMessage(StateSnapshot.BitRow row) {

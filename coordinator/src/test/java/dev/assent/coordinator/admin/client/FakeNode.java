@@ -218,7 +218,11 @@ final class FakeNode implements NodeControl, AutoCloseable {
     private Server serve() {
         try {
             return NettyServerBuilder.forAddress(new InetSocketAddress(NodeSettings.LOOPBACK, 0))
-                    .addService(new AdminApi(config, this, asked -> WipeCheck.check(asked, peers)))
+                    .addService(new AdminApi(
+                            config,
+                            this,
+                            asked -> WipeCheck.check(asked, peers),
+                            (shard, action) -> CompletableFuture.completedFuture(null)))
                     .build()
                     .start();
         } catch (IOException e) {

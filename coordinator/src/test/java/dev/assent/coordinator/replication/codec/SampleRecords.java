@@ -6,6 +6,8 @@ import dev.assent.api.InstanceId;
 import dev.assent.api.ResourceName;
 import dev.assent.api.TransactionId;
 import dev.assent.protocol.Decision;
+import dev.assent.protocol.access.AuditedAction;
+import dev.assent.protocol.access.Identity;
 import dev.assent.protocol.coordinator.HeuristicKind;
 import dev.assent.protocol.coordinator.LogRecord;
 import dev.assent.protocol.coordinator.NodeId;
@@ -28,6 +30,11 @@ public final class SampleRecords {
     static final LogRecord.ClusterCreated CREATED = new LogRecord.ClusterCreated(CLUSTER, SHARD, 3);
     static final LogRecord.LeaderStarted STARTED =
             new LogRecord.LeaderStarted(new NodeId("node-1"), 0x0123_4567_89AB_CDEFL);
+
+    static final LogRecord.Audited AUDITED = new LogRecord.Audited(
+            1_790_000_000_123L,
+            new Identity("spiffe://shop/user/ada"),
+            new AuditedAction("transfer", "shard 2 node-1", "maintenance"));
 
     private SampleRecords() {}
 
@@ -62,6 +69,7 @@ public final class SampleRecords {
         batches.put(
                 "pre-commit-started", batch(new LogRecord.PreCommitStarted(xid(4, 16), List.of(INVENTORY, ORDERS))));
         batches.put("abort-decided", batch(new LogRecord.AbortDecided(xid(4, 16))));
+        batches.put("audited", batch(AUDITED));
         batches.put("mixed", new LogBatch(-1, 300, mixed()));
         return batches;
     }
@@ -131,6 +139,7 @@ public final class SampleRecords {
                 List.of(new LogRecord.Abandoned(xid(5, 2), INVENTORY, "ada", "host burnt down")),
                 List.of(new LogRecord.Settled(xid(5, 2), ORDERS, "ada", "checked by hand")),
                 preCommits,
-                revoked);
+                revoked,
+                List.of());
     }
 }

@@ -114,9 +114,26 @@ class SnapshotCodecTest {
                 List.of(),
                 List.of(),
                 List.of(),
+                List.of(),
                 List.of());
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> codec.encode(SampleRecords.content(disordered)))
                 .withMessageContaining("canonical order");
+    }
+
+    @Test
+    void auditLogKeepsItsLatestRecordsOnceAndSurvivesASnapshot() throws Exception {
+        ReplicatedState state = new ReplicatedState();
+        for (int millis = 0; millis <= ReplicatedState.MAX_AUDIT_RECORDS; millis++) {
+            state.apply(1, SampleRecords.AUDITED.at(millis));
+            state.apply(1, SampleRecords.AUDITED.at(millis));
+        }
+
+        StateSnapshot decoded = codec.decode(codec.encode(SampleRecords.content(state.snapshot())))
+                .image();
+
+        assertThat(ReplicatedState.of(decoded).audit())
+                .hasSize(ReplicatedState.MAX_AUDIT_RECORDS)
+                .startsWith(SampleRecords.AUDITED.at(1));
     }
 }

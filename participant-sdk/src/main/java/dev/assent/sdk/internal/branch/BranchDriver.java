@@ -25,10 +25,10 @@ import dev.assent.sdk.internal.concurrent.CoreDriver;
 import dev.assent.sdk.internal.concurrent.KeyedExecutor;
 import dev.assent.sdk.internal.concurrent.StackReserve;
 import dev.assent.sdk.internal.concurrent.Timers;
-import dev.assent.sdk.internal.fault.FaultHook.Verdict;
 import dev.assent.sdk.internal.fault.FaultHook;
-import dev.assent.sdk.spi.TransactionObserver.BranchVote;
+import dev.assent.sdk.internal.fault.FaultHook.Verdict;
 import dev.assent.sdk.spi.TransactionObserver;
+import dev.assent.sdk.spi.TransactionObserver.BranchVote;
 import dev.assent.sdk.spi.resource.Resource;
 import dev.assent.sdk.spi.resource.ResourceBranch;
 import java.sql.SQLException;
@@ -229,20 +229,22 @@ public final class BranchDriver {
      * @param remaining the time left until the transaction times out
      * @throws SQLException if no connection is available
      */
-    public LocalBranch branchAt(TransactionId xid, ResourceName resource, Duration remaining) throws SQLException {
-        return branches.branchAt(xid, resource, remaining, () -> open(xid, resource, remaining));
+    public LocalBranch branchAt(TransactionId xid, long joinToken, ResourceName resource, Duration remaining)
+            throws SQLException {
+        return branches.branchAt(xid, joinToken, resource, remaining, () -> open(xid, joinToken, resource, remaining));
     }
 
-    private LocalBranch open(TransactionId xid, ResourceName resource, Duration remaining) throws SQLException {
+    private LocalBranch open(TransactionId xid, long joinToken, ResourceName resource, Duration remaining)
+            throws SQLException {
         StackReserve.requireForOperation();
         BranchId id = new BranchId(resource, dependencies.instance, nextNumber.getAndIncrement());
         ResourceBranch open =
                 BranchSteps.translating(() -> steps.resourceNamed(resource).open(xid, id, remaining));
-        LocalBranch branch = new LocalBranch(new BranchRef(xid, id), open, this);
+        LocalBranch branch = new LocalBranch(new BranchRef(xid, id), joinToken, open, this);
         try {
             planEnlistment(branch.ref());
             if (open instanceof LockHolder holder) {
-                branch.onCompletion(watchLocks(branch.ref(), 0, () -> holder, branch::markRollbackOnly), false);
+                branch.onCompletion(watchLocks(branch.ref(), joinToken, () -> holder, branch::markRollbackOnly), false);
             }
             branches.add(branch);
             if (isAbandoned) {
@@ -414,13 +416,16 @@ public final class BranchDriver {
         }
     }
 
-    private void announce(int shard, Notice.Enlist enlist) {
+    private void announce(int shard, Notice.Enlist unsigned) {
+        LocalBranch branch = branches.find(unsigned.branch());
+        Notice.Enlist enlist = unsigned.withToken(
+                branch != null ? branch.joinToken() : dependencies.tcc.joinTokenOf(unsigned.branch()));
         @Nullable Verdict planned = enlistFates.remove(enlist.branch());
         boolean isSent = planned != Verdict.DROP && dependencies.link.send(shard, enlist);
         if (planned == Verdict.DUPLICATE) {
             dependencies.link.send(shard, enlist);
         }
-        LocalBranch branch = branches.find(enlist.branch());
+
         if (isSent && branch != null) {
             branch.announcement().complete(null);
         }

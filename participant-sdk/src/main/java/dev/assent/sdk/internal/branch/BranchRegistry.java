@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * resource accepts work, so a service that is called twice sees its own earlier writes. Thread-safe.
  */
 final class BranchRegistry {
-    private record Key(TransactionId xid, ResourceName resource) {}
+    /** Includes the token, so that a call with a guessed ID gets its own branch, which the leader refuses. */
+    private record Key(TransactionId xid, long token, ResourceName resource) {}
 
     private final Map<Key, CompletableFuture<LocalBranch>> working = new ConcurrentHashMap<>();
     private final Map<BranchId, LocalBranch> byId = new ConcurrentHashMap<>();
@@ -36,9 +37,9 @@ final class BranchRegistry {
      * Returns the branch that accepts work for a transaction and resource. Opens the branch, or waits for the caller
      * that is already opening it.
      */
-    LocalBranch branchAt(TransactionId xid, ResourceName resource, Duration timeout, Opener opener)
+    LocalBranch branchAt(TransactionId xid, long token, ResourceName resource, Duration timeout, Opener opener)
             throws SQLException {
-        Key key = new Key(xid, resource);
+        Key key = new Key(xid, token, resource);
         CompletableFuture<LocalBranch> created = new CompletableFuture<>();
         CompletableFuture<LocalBranch> existing = working.putIfAbsent(key, created);
         if (existing != null) {
@@ -82,7 +83,7 @@ final class BranchRegistry {
     /** Stops routing work to a branch. The next use of its resource opens a new branch. */
     void retire(LocalBranch branch) {
         working.computeIfPresent(
-                new Key(branch.ref().xid(), branch.id().resource()),
+                new Key(branch.ref().xid(), branch.joinToken(), branch.id().resource()),
                 (key, future) -> future.isDone() && !future.isCompletedExceptionally() && future.join() == branch
                         ? null
                         : future);

@@ -26,6 +26,7 @@ public final class LocalBranch {
     private final BranchLogContext logContext;
     private final BranchSpans spans;
     private final ResourceBranch resourceBranch;
+    private final long joinToken;
     private final BranchDriver driver;
     private final CompletableFuture<Optional<Command.Refusal>> enlistment = new CompletableFuture<>();
     private final CompletableFuture<Void> announcement = new CompletableFuture<>();
@@ -39,7 +40,8 @@ public final class LocalBranch {
     private volatile boolean isAborted;
     private volatile @Nullable RollbackReason deadlock;
 
-    LocalBranch(BranchRef ref, ResourceBranch resourceBranch, BranchDriver driver) {
+    LocalBranch(BranchRef ref, long joinToken, ResourceBranch resourceBranch, BranchDriver driver) {
+        this.joinToken = joinToken;
         this.ref = ref;
         this.logContext = BranchLogContext.of(ref);
         this.spans = new BranchSpans(ref);
@@ -50,6 +52,10 @@ public final class LocalBranch {
     /** Returns the branch ID, which is never reused. */
     public BranchId id() {
         return ref.branch();
+    }
+
+    long joinToken() {
+        return joinToken;
     }
 
     BranchRef ref() {

@@ -1,5 +1,6 @@
 package dev.assent.sdk.internal.branch;
 
+import dev.assent.api.BranchId;
 import dev.assent.api.ResourceName;
 import dev.assent.protocol.branch.BranchRef;
 import dev.assent.protocol.branch.FenceState;
@@ -34,6 +35,11 @@ public interface TccBranchHandler {
 
     /** Deletes the fence rows of completed branches. Blocks. */
     void remove(ResourceName resource, List<BranchRef> rows) throws SQLException;
+
+    /** Returns the join token of a Try that is running in this process, or 0. */
+    default long joinTokenOf(BranchId branch) {
+        return 0;
+    }
 
     /** The handler of an instance without TCC operations. It leaves every branch to other instances. */
     TccBranchHandler NONE = new TccBranchHandler() {

@@ -10,6 +10,7 @@ import dev.assent.api.TransactionId;
 import dev.assent.protocol.CallCounts;
 import dev.assent.protocol.DatabaseError;
 import dev.assent.protocol.initiator.CallReport;
+import dev.assent.protocol.rpc.JoinKey;
 import dev.assent.sdk.internal.branch.BranchDriver;
 import dev.assent.sdk.internal.branch.LocalBranch;
 import dev.assent.sdk.internal.concurrent.CoordinatorLink;
@@ -27,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +57,7 @@ public final class TransactionContext {
     private final Supplier<TransactionId> xid;
     private final String callPath;
     private final boolean isThreePhase;
+    private final LongSupplier joinToken;
     private final long deadlineNanos;
     private final OutboundCallTracker calls;
     private final TryNameGenerator tries;
@@ -79,8 +82,14 @@ public final class TransactionContext {
     private volatile Span span = Span.NONE;
 
     private TransactionContext(
-            Supplier<TransactionId> xid, String callPath, boolean isThreePhase, Duration remaining, boolean isAttempt) {
+            Supplier<TransactionId> xid,
+            LongSupplier joinToken,
+            String callPath,
+            boolean isThreePhase,
+            Duration remaining,
+            boolean isAttempt) {
         this.xid = xid;
+        this.joinToken = joinToken;
         this.callPath = callPath;
         this.isThreePhase = isThreePhase;
         this.calls = new OutboundCallTracker(callPath);
@@ -95,14 +104,25 @@ public final class TransactionContext {
      * @param xid called only when the ID is about to become visible, because until then the transaction can restart
      *     under another ID
      */
-    public static TransactionContext ofInitiator(Supplier<TransactionId> xid, boolean isThreePhase, Duration timeout) {
-        return new TransactionContext(xid, "", isThreePhase, timeout, false);
+    public static TransactionContext ofInitiator(
+            Supplier<TransactionId> xid, LongSupplier joinToken, boolean isThreePhase, Duration timeout) {
+        return new TransactionContext(xid, joinToken, "", isThreePhase, timeout, false);
     }
 
     /** Returns the context of the inbound call with the given headers. */
     public static TransactionContext ofCall(TransactionHeaders headers) {
         return new TransactionContext(
-                headers::xid, headers.call(), headers.isThreePhase(), headers.remaining(), headers.isAttempt());
+                headers::xid,
+                headers::token,
+                headers.call(),
+                headers.isThreePhase(),
+                headers.remaining(),
+                headers.isAttempt());
+    }
+
+    /** Returns the join token, or 0 without TLS. Like {@link #xid}, this fixes the ID. The token must never be logged. */
+    public long joinToken() {
+        return joinToken.getAsLong();
     }
 
     // ---- thread binding ----
@@ -394,7 +414,7 @@ public final class TransactionContext {
         if (remaining.isNegative() || remaining.isZero()) {
             throw new SQLException("The timeout of transaction " + xid() + " has passed");
         }
-        LocalBranch branch = place.driver().branchAt(xid(), place.resource(), remaining);
+        LocalBranch branch = place.driver().branchAt(xid(), joinToken(), place.resource(), remaining);
         synchronized (lock) {
             Optional<LocalBranch> other = used.at(place);
             if (other.isPresent()) {
@@ -612,7 +632,9 @@ public final class TransactionContext {
             hasTried = true;
             used.onFailureHandled();
             String name = "Try " + operation;
-            BranchId branch = BranchId.ofCall(resource, xid(), tries.name(operation, arguments, key));
+            // A call with a wrong token gets another branch, so it can neither read nor cancel the real one.
+            String secret = joinToken() == 0 ? "" : JoinKey.format(joinToken());
+            BranchId branch = BranchId.ofCall(resource, xid(), secret + tries.name(operation, arguments, key));
             return new TrackedTry(branch, name, tries, calls, around, taskStarted(name, around));
         }
     }

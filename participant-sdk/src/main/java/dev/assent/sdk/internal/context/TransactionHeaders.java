@@ -2,6 +2,7 @@ package dev.assent.sdk.internal.context;
 
 import dev.assent.api.TransactionId;
 import dev.assent.protocol.DatabaseError;
+import dev.assent.protocol.rpc.JoinKey;
 import dev.assent.sdk.http.HeaderValues;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -20,10 +21,12 @@ import org.jspecify.annotations.Nullable;
  * @param remaining the rest of the transaction's timeout when the call was sent
  * @param isAttempt whether the callee should undo its work if it fails
  * @param isThreePhase whether the transaction uses 3PC, in which no branch may vote early
+ * @param token the join token, which lets the callee enlist; 0 without TLS. It must never be logged
  */
 public record TransactionHeaders(
-        TransactionId xid, String call, Duration remaining, boolean isAttempt, boolean isThreePhase) {
+        TransactionId xid, long token, String call, Duration remaining, boolean isAttempt, boolean isThreePhase) {
     public static final String XID = "assent-xid";
+    static final String TOKEN = "assent-token";
     static final String CALL = "assent-call";
     static final String REMAINING_MILLIS = "assent-remaining-millis";
     static final String ATTEMPT = "assent-attempt";
@@ -34,7 +37,7 @@ public record TransactionHeaders(
 
     /** The names of all request headers. */
     public static final List<String> REQUEST_HEADERS =
-            List.of(XID, CALL, REMAINING_MILLIS, ATTEMPT, THREE_PHASE, TRACE);
+            List.of(XID, TOKEN, CALL, REMAINING_MILLIS, ATTEMPT, THREE_PHASE, TRACE);
 
     /** Response header: the call report, which lists the branches that the call used. */
     public static final String REPORT = "assent-report";
@@ -68,6 +71,9 @@ public record TransactionHeaders(
     public Map<String, String> encode() {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put(XID, xid.toString());
+        if (token != 0) {
+            headers.put(TOKEN, JoinKey.format(token));
+        }
         headers.put(CALL, call);
         headers.put(REMAINING_MILLIS, Long.toString(Math.max(1, remaining.toMillis())));
         if (isAttempt) {
@@ -125,8 +131,10 @@ public record TransactionHeaders(
         if (attempt != null && !attempt.equals(YES)) {
             throw new IllegalArgumentException("assent-attempt must be 1 or absent");
         }
+        String token = single(request, TOKEN);
         return Optional.of(new TransactionHeaders(
                 TransactionId.parse(xid),
+                token == null ? 0 : JoinKey.parse(token),
                 call,
                 Duration.ofMillis(Long.parseLong(millis)),
                 attempt != null,
@@ -147,5 +155,11 @@ public record TransactionHeaders(
             throw new IllegalArgumentException("header " + name + " is given twice");
         }
         return values.get(0);
+    }
+
+    /** Omits the token. */
+    @Override
+    public String toString() {
+        return "TransactionHeaders[xid=" + xid + ", call=" + call + "]";
     }
 }

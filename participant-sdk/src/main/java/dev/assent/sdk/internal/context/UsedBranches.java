@@ -212,6 +212,7 @@ final class UsedBranches {
     }
 
     private static RollbackReason refused(BranchId id, Command.Refusal refusal) {
-        return branchFailed("branch " + id + " was refused: " + refusal, Optional.of(refusal));
+        String hint = refusal == Command.Refusal.DENIED ? " (the header assent-token is missing or wrong)" : "";
+        return branchFailed("branch " + id + " was refused: " + refusal + hint, Optional.of(refusal));
     }
 }

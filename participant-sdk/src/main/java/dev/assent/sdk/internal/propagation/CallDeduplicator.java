@@ -10,7 +10,8 @@ import java.util.LinkedHashMap;
  * Thread-safe.
  */
 final class CallDeduplicator {
-    private record Key(TransactionId xid, String call) {}
+    /** Includes the token, so that a caller who guesses an ID cannot block the real call. */
+    private record Key(TransactionId xid, long token, String call) {}
 
     private final int capacity;
     /** Maps each call to whether it may run again. */
@@ -21,8 +22,8 @@ final class CallDeduplicator {
     }
 
     /** Registers a call, and returns whether it is new or its first run allows a retry. */
-    synchronized boolean mayRun(TransactionId xid, String call) {
-        Boolean isRepeatable = seen.putIfAbsent(new Key(xid, call), false);
+    synchronized boolean mayRun(TransactionId xid, long token, String call) {
+        Boolean isRepeatable = seen.putIfAbsent(new Key(xid, token, call), false);
         if (isRepeatable != null) {
             return isRepeatable;
         }
@@ -55,7 +56,7 @@ final class CallDeduplicator {
         }
     }
 
-    Run run(TransactionId xid, String call) {
-        return new Run(new Key(xid, call));
+    Run run(TransactionId xid, long token, String call) {
+        return new Run(new Key(xid, token, call));
     }
 }

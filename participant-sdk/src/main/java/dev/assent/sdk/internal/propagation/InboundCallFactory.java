@@ -60,13 +60,13 @@ public final class InboundCallFactory {
             throw new RefusedCallException(
                     CallRefusal.TIMEOUT_PASSED, "the timeout of transaction " + headers.xid() + " has passed");
         }
-        if (!deduplicator.mayRun(headers.xid(), headers.call())) {
+        if (!deduplicator.mayRun(headers.xid(), headers.token(), headers.call())) {
             throw new RefusedCallException(
                     CallRefusal.CALL_REPEATED,
                     "call " + headers.call() + " of transaction " + headers.xid()
                             + " arrived before and does not run again");
         }
-        CallDeduplicator.Run run = deduplicator.run(headers.xid(), headers.call());
+        CallDeduplicator.Run run = deduplicator.run(headers.xid(), headers.token(), headers.call());
         TransactionContext txContext = TransactionContext.ofCall(headers);
         if (tracer != TransactionTracer.NONE) {
             List<String> trace = request.get(TransactionHeaders.TRACE);

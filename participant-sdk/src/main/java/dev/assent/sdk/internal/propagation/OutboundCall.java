@@ -45,6 +45,7 @@ final class OutboundCall {
     Map<String, String> headers(boolean needsUndo) {
         Map<String, String> headers = new TransactionHeaders(
                         txContext.xid(),
+                        txContext.joinToken(),
                         call.id(),
                         txContext.remaining(),
                         needsUndo || call.within().isPresent(),

@@ -41,6 +41,7 @@ final class InstanceFrameWriter {
         } else if (notice instanceof Notice.Enlist it) {
             begin(to, Frame.Kind.ENLIST, it.xid(), it.branch())
                     .millis(millis(it.timeoutNanos()))
+                    .token(it.token())
                     .end();
         } else if (notice instanceof Notice.Voted it) {
             vote(to, Frame.Kind.VOTE, it);

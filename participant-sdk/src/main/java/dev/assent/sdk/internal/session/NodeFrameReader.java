@@ -19,6 +19,7 @@ import dev.assent.protocol.deadlock.DeadlockMessage;
 import dev.assent.protocol.rpc.Answer;
 import dev.assent.protocol.rpc.Command;
 import dev.assent.protocol.rpc.IdRange;
+import dev.assent.protocol.rpc.JoinKey;
 import dev.assent.protocol.threephase.AcceptorInput;
 import dev.assent.protocol.threephase.Proposal;
 import java.util.ArrayList;
@@ -64,7 +65,7 @@ final class NodeFrameReader {
     private NodeFrame readKnown(FrameReader frame) {
         return switch (frame.kind()) {
             case LEADING -> new NodeFrame.Leading(shard(frame), term(frame.term(), 1));
-            case LEASE -> commandFrame(frame, new Command.Lease(block(frame), nanos(frame)));
+            case LEASE -> commandFrame(frame, new Command.Lease(block(frame), nanos(frame), key(frame.toProto())));
             case DRAINING ->
                 commandFrame(frame, new Command.Draining(term(frame.term(), 1), frame.seq(), frame.code() == 1));
             case ENLIST_ACKNOWLEDGED -> commandFrame(frame, new Command.EnlistAcknowledged(xid(frame), branch(frame)));
@@ -168,6 +169,7 @@ final class NodeFrameReader {
             case REFUSAL_CLOSED -> Command.Refusal.CLOSED;
             case REFUSAL_TOO_MANY_BRANCHES -> Command.Refusal.TOO_MANY_BRANCHES;
             case REFUSAL_OVERLOADED -> Command.Refusal.OVERLOADED;
+            case REFUSAL_DENIED -> Command.Refusal.DENIED;
             case REFUSAL_NOT_YOURS -> Command.Refusal.NOT_YOURS;
             case REFUSAL_INVALID, UNRECOGNIZED -> Command.Refusal.INVALID;
             case REFUSAL_NOT_LEADER -> Command.Refusal.NOT_LEADER;
@@ -250,5 +252,9 @@ final class NodeFrameReader {
                     field + " must be " + min + " to " + max + ", not " + Long.toUnsignedString(value));
         }
         return value;
+    }
+
+    private static JoinKey key(Frame lease) {
+        return new JoinKey(lease.getKeyLow(), lease.getKeyHigh());
     }
 }

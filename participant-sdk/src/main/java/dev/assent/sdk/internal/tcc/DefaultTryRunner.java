@@ -45,11 +45,11 @@ public final class DefaultTryRunner implements TryRunner {
         tcc.checkFence(resource);
         TrackedTry tracked = txContext.tryStarted(resource, call.operation().name(), call.arguments(), call.key());
         BranchRef ref = new BranchRef(txContext.xid(), tracked.branch());
-        TryExecution<X> running = new TryExecution<>(ref, call, work, tracked, tcc, txContext.remaining());
+        TryExecution<X> running = new TryExecution<>(ref, call, work, tracked, tcc, txContext);
 
         Runnable endWatch = core.watchLocks(
                 ref,
-                0,
+                txContext.joinToken(),
                 running::lockHolder,
                 vote -> LocalBranch.deadlockIn(vote).ifPresent(txContext.calls()::markRollbackOnly));
         Span span = BranchSpans.start(txContext.span(), "assent.try", ref)

@@ -95,6 +95,12 @@ public final class TccDriver implements TccBranchHandler {
         }
     }
 
+    @Override
+    public long joinTokenOf(BranchId branch) {
+        TryExecution<?> execution = running.get(branch);
+        return execution == null ? 0 : execution.joinToken();
+    }
+
     void leave(TryExecution<?> execution) {
         running.remove(execution.ref().branch(), execution);
         execution.ended();

@@ -13,6 +13,7 @@ import dev.assent.sdk.internal.branch.LockHolder;
 import dev.assent.sdk.internal.concurrent.OverloadedException;
 import dev.assent.sdk.internal.context.TccInvocation;
 import dev.assent.sdk.internal.context.TrackedTry;
+import dev.assent.sdk.internal.context.TransactionContext;
 import dev.assent.sdk.internal.jdbc.sql.DatabaseErrors;
 import io.grpc.Context;
 import java.sql.SQLException;
@@ -51,6 +52,7 @@ final class TryExecution<X extends Exception> {
     static final String CALLER_GONE = "its caller is no longer waiting";
 
     private final BranchRef ref;
+    private final long joinToken;
     private final TryRunner.Call call;
     private final TryRunner.Work<X> work;
     private final TrackedTry tracked;
@@ -84,16 +86,21 @@ final class TryExecution<X extends Exception> {
             TryRunner.Work<X> work,
             TrackedTry tracked,
             TccDriver tcc,
-            Duration left) {
+            TransactionContext context) {
+        this.joinToken = context.joinToken();
         this.ref = ref;
         this.call = call;
         this.work = work;
         this.tracked = tracked;
         this.tcc = tcc;
         this.fences = tcc.fences(ref.branch().resource());
-        this.deadlineNanos = System.nanoTime() + left.toNanos();
+        this.deadlineNanos = System.nanoTime() + context.remaining().toNanos();
         this.state = call.operation().isRemote() ? FenceState.TRYING : FenceState.TRIED;
         this.stored = new StoredTryCall(call.operation().name(), call.arguments()).encode();
+    }
+
+    long joinToken() {
+        return joinToken;
     }
 
     BranchRef ref() {

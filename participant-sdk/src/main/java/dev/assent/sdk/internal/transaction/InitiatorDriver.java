@@ -12,6 +12,8 @@ import dev.assent.protocol.initiator.InitiatorInput;
 import dev.assent.protocol.rpc.Answer;
 import dev.assent.protocol.rpc.AnswerMode;
 import dev.assent.protocol.rpc.Command;
+import dev.assent.protocol.rpc.IdRange;
+import dev.assent.protocol.rpc.JoinKey;
 import dev.assent.protocol.rpc.ProtocolKind;
 import dev.assent.sdk.internal.concurrent.CoordinatorLink;
 import dev.assent.sdk.internal.concurrent.Core;
@@ -20,9 +22,13 @@ import dev.assent.sdk.internal.fault.FaultHook;
 import dev.assent.sdk.spi.TransactionTracer.Span;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -41,6 +47,12 @@ public final class InitiatorDriver {
     private static final Logger LOG = LoggerFactory.getLogger(InitiatorDriver.class);
     private static final AbortCause STOPPING =
             AbortCause.of(AbortReason.ROLLED_BACK, "the initiating process was shutting down");
+
+    /** A leader leases at most this many ranges to an instance at a time. */
+    private static final int KEPT_KEYS = 64;
+
+    /** The keys of the latest leases, by shard. */
+    private final Map<Integer, NavigableMap<IdRange, JoinKey>> keys = new HashMap<>();
 
     private final CoordinatorLink link;
     private final FaultHook faults;
@@ -304,7 +316,23 @@ public final class InitiatorDriver {
 
     /** Handles a leased range of transaction IDs. */
     public void onLease(int shard, Command.Lease lease) {
+        synchronized (keys) {
+            NavigableMap<IdRange, JoinKey> ofShard = keys.computeIfAbsent(shard, any -> new TreeMap<>());
+            ofShard.put(lease.idRange(), lease.key());
+            if (ofShard.size() > KEPT_KEYS) {
+                ofShard.pollFirstEntry();
+            }
+        }
         driver.submit(new InitiatorInput.Leased(shard, lease));
+    }
+
+    /** Returns the join token of an ID that the core has just taken from a lease. */
+    long joinTokenOf(TransactionId xid) {
+        synchronized (keys) {
+            return keys.getOrDefault(xid.shard(), Collections.emptyNavigableMap())
+                    .getOrDefault(IdRange.of(xid), JoinKey.NONE)
+                    .tokenOf(xid);
+        }
     }
 
     /** Handles a leader's request to pause or resume new transactions. */

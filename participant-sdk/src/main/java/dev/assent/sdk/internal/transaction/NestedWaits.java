@@ -51,6 +51,6 @@ public final class NestedWaits {
     }
 
     private static TransactionKey key(TransactionContext context) {
-        return new TransactionKey(context.xid(), 0);
+        return new TransactionKey(context.xid(), context.joinToken());
     }
 }

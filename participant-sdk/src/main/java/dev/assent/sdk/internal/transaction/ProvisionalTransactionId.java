@@ -11,11 +11,13 @@ public final class ProvisionalTransactionId {
     private final InitiatorDriver driver;
     // Guarded by this.
     private TransactionId xid;
+    private long joinToken;
     private boolean isPinned;
 
     ProvisionalTransactionId(TransactionId xid, InitiatorDriver driver) {
         this.xid = xid;
         this.driver = driver;
+        this.joinToken = driver.joinTokenOf(xid);
     }
 
     /** Returns the ID and prevents it from being replaced. */
@@ -27,10 +29,17 @@ public final class ProvisionalTransactionId {
         return xid;
     }
 
+    /** Returns the join token and prevents the ID from being replaced. */
+    synchronized long joinToken() {
+        pin();
+        return joinToken;
+    }
+
     /** Replaces the ID, or returns false if the ID has already been read. */
     synchronized boolean replace(TransactionId fresh) {
         if (!isPinned) {
             xid = fresh;
+            joinToken = driver.joinTokenOf(fresh);
         }
         return !isPinned;
     }

@@ -256,7 +256,7 @@ public final class TransactionEngine {
         TransactionOptions options = role.options();
         faults.at(FaultPoint.BEGIN_SENT);
         TransactionContext scope = TransactionContext.ofInitiator(
-                xid::pin, options.protocol() == CommitProtocol.THREE_PHASE, options.timeout());
+                xid::pin, xid::joinToken, options.protocol() == CommitProtocol.THREE_PHASE, options.timeout());
         scope.setSpan(role.span());
         return new DefaultGlobalTransaction(scope, role);
     }

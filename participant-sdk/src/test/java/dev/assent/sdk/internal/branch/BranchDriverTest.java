@@ -97,7 +97,7 @@ class BranchDriverTest {
         });
         BranchDriver driver = driver(database);
 
-        LocalBranch branch = driver.branchAt(XID, RESOURCE, Duration.ofSeconds(30));
+        LocalBranch branch = driver.branchAt(XID, 0, RESOURCE, Duration.ofSeconds(30));
         assertThat(branch.closed()).isEmpty();
         assertThat(rollingBack.get(10, TimeUnit.SECONDS)).isEqualTo("waits");
         driver.leaderReady(0, 1);
@@ -243,7 +243,8 @@ class BranchDriverTest {
                 input ->
                         input instanceof BranchInput.LeaderReady ? List.of(new BranchEffect.Release(first)) : List.of(),
                 database);
-        assertThat(driver.branchAt(XID, RESOURCE, Duration.ofSeconds(30)).ref()).isEqualTo(first);
+        assertThat(driver.branchAt(XID, 0, RESOURCE, Duration.ofSeconds(30)).ref())
+                .isEqualTo(first);
         assertThat(driver.openCount()).isEqualTo(1);
 
         driver.leaderReady(0, 1);
@@ -293,10 +294,10 @@ class BranchDriverTest {
         BranchDriver driver = driver(input -> core.on(input, 0), database);
         Vote no = new Vote.No("the participant is shutting down", Optional.of(new DatabaseError("08006", 0, true)));
 
-        LocalBranch before = driver.branchAt(XID, RESOURCE, Duration.ofSeconds(30));
+        LocalBranch before = driver.branchAt(XID, 0, RESOURCE, Duration.ofSeconds(30));
         assertThat(driver.refuseToPrepare()).isCompleted();
         LocalBranch after =
-                driver.branchAt(new TransactionId(XID.cluster(), 0, 3, 2), RESOURCE, Duration.ofSeconds(30));
+                driver.branchAt(new TransactionId(XID.cluster(), 0, 3, 2), 0, RESOURCE, Duration.ofSeconds(30));
 
         for (BranchRef branch : List.of(before.ref(), after.ref())) {
             driver.onCommand(new Command.Prepare(branch.xid(), branch.branch()));

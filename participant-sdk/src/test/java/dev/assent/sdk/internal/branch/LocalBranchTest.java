@@ -21,7 +21,7 @@ class LocalBranchTest {
             new BranchId(new ResourceName("shop-db"), new InstanceId("7c2p4m9q1z5t"), 1));
 
     private final ResourceBranch open = mock(ResourceBranch.class);
-    private final LocalBranch branch = new LocalBranch(REF, open, mock(BranchDriver.class));
+    private final LocalBranch branch = new LocalBranch(REF, 0, open, mock(BranchDriver.class));
 
     // Otherwise the call being undone never gets a response, and its branch waits for the call until it times out.
     @Test

@@ -18,7 +18,8 @@ class AttemptBookkeepingTest {
     private static final TransactionId XID = new TransactionId(new ClusterId("shop", "k3j9x0ab"), 0, 1, 1);
     private static final IllegalStateException FAILURE = new IllegalStateException("meant");
 
-    private final TransactionContext context = TransactionContext.ofInitiator(() -> XID, false, Duration.ofSeconds(30));
+    private final TransactionContext context =
+            TransactionContext.ofInitiator(() -> XID, () -> 0, false, Duration.ofSeconds(30));
     private final Attempt outer = context.beginAttempt(Context.ROOT);
     private final Attempt inner = context.beginAttempt(outer.bindTo(Context.ROOT));
 
@@ -31,7 +32,7 @@ class AttemptBookkeepingTest {
     }
 
     private CallReport emptyReport() {
-        return TransactionContext.ofCall(new TransactionHeaders(XID, "1", Duration.ofSeconds(1), false, false))
+        return TransactionContext.ofCall(new TransactionHeaders(XID, 0, "1", Duration.ofSeconds(1), false, false))
                 .calls()
                 .report();
     }

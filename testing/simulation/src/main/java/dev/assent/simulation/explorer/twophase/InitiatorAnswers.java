@@ -27,7 +27,7 @@ final class InitiatorAnswers {
         boolean isDenied = answer instanceof Answer.OutcomeExpired
                 || (answer instanceof Answer.Refused refused
                         && switch (refused.reason()) {
-                            case FOREIGN, WRONG_SHARD, INVALID -> true;
+                            case FOREIGN, DENIED, WRONG_SHARD, INVALID -> true;
                             case NOT_LEADER, STALE_BEGIN, TOO_MANY_TRANSACTIONS, DRAINING, NOT_APPLICABLE -> false;
                         });
         return isDenied ? "AC8 the coordinator does not know an ID that it issued: " + answer : "";

@@ -6,6 +6,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.assent.sdk.Assent;
 import dev.assent.sdk.ConfigurationException;
 import dev.assent.sdk.GlobalTransaction;
+import dev.assent.sdk.GlobalTransactional;
 import dev.assent.spring.StartupSummary;
 import dev.assent.spring.TestServers;
 import dev.assent.spring.TestServers.Database;
@@ -82,7 +83,8 @@ class DataSourcesTest {
                 try (GlobalTransaction tx = context.getBean(Assent.class).begin()) {
                     for (String target : List.of("plain", "auditLog", "east", "west")) {
                         route.set(target);
-                        new JdbcTemplate(context.getBean(context.containsBean(target) ? target : "shards", DataSource.class))
+                        new JdbcTemplate(context.getBean(
+                                        context.containsBean(target) ? target : "shards", DataSource.class))
                                 .update("INSERT INTO item VALUES (?)", id);
                     }
                     if (id.equals("committed")) {
@@ -93,8 +95,40 @@ class DataSourcesTest {
             assertThat(context.getBean(StartupSummary.class).items().get("resources"))
                     .containsExactly("east (shards-east)", "pools (plain)", "west (shards-west)");
         }
-        assertThat(List.of(plain, east, west)).allSatisfy(each -> assertThat(ids(each)).containsExactly("committed"));
+        assertThat(List.of(plain, east, west))
+                .allSatisfy(each -> assertThat(ids(each)).containsExactly("committed"));
         assertThat(ids(audit)).containsExactly("aborted", "committed");
+    }
+
+    @Test
+    void onePropertyCommitsTwoDatabasesInThreePhases() {
+        Database east = TestServers.newDatabase(Applications.ITEMS);
+        Database west = TestServers.newDatabase(Applications.ITEMS);
+        try (var context = with(Map.of("east", () -> pool(east), "west", () -> pool(west)))
+                .sources(Writer.class)
+                .properties("assent.resources.east.name=east-3pc", "assent.resources.west.name=west-3pc")
+                .properties("assent.transaction.protocol=three-phase")
+                .run()) {
+            // Acceptor rows are deleted when their transaction ends, so record that they existed.
+            east.jdbc().execute("""
+                CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS
+                    'BEGIN INSERT INTO item VALUES (''joined''); RETURN NEW; END';
+                CREATE TRIGGER noted AFTER INSERT ON assent_acceptor FOR EACH ROW EXECUTE FUNCTION note()\
+                """);
+            context.getBean(Writer.class)
+                    .insertInto(context.getBean("east", DataSource.class), context.getBean("west", DataSource.class));
+        }
+        assertThat(ids(east)).containsExactly("joined", "row");
+        assertThat(ids(west)).containsExactly("row");
+    }
+
+    static class Writer {
+        @GlobalTransactional
+        public void insertInto(DataSource... databases) {
+            for (DataSource database : databases) {
+                new JdbcTemplate(database).update("INSERT INTO item VALUES ('row')");
+            }
+        }
     }
 
     private static List<String> ids(Database database) {
@@ -129,7 +163,8 @@ class DataSourcesTest {
     void poolThatSkippedPostProcessingIsRefused() {
         DataSource early = pool(TestServers.newDatabase());
         assertRefused(
-                Applications.named("early").initializers(context -> context.getBeanFactory().registerSingleton("early", early)),
+                Applications.named("early")
+                        .initializers(context -> context.getBeanFactory().registerSingleton("early", early)),
                 "assent.resources.early.enabled");
     }
 

@@ -20,6 +20,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import java.io.IOException;
@@ -68,8 +69,8 @@ public final class ClientServer {
     private static final DecompressorRegistry UNCOMPRESSED =
             DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false);
 
-    private final EventLoopGroup boss = new NioEventLoopGroup(1);
-    private final EventLoopGroup worker = new NioEventLoopGroup(1);
+    private final EventLoopGroup boss = eventLoop("assent-accept");
+    private final EventLoopGroup worker = eventLoop("assent-io");
     private final ExecutorService admin = Executors.newSingleThreadExecutor(work -> {
         Thread thread = new Thread(work, "assent-admin");
         thread.setDaemon(true);
@@ -77,7 +78,7 @@ public final class ClientServer {
     });
     private final HealthStatusManager health = new HealthStatusManager();
     private final Server server;
-private final ConnectionAdmission connections;
+    private final ConnectionAdmission connections;
 
     /**
      * Builds the server without starting it. Its initial health status is NOT_SERVING.
@@ -226,5 +227,11 @@ private final ConnectionAdmission connections;
         // NIO releases a listening port only when the accepting thread next polls its selector. Wait for that
         // thread, so that a restart can bind the port.
         boss.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(KILL_TIMEOUT_MILLIS);
+    }
+
+    /** The thread is a daemon if the starting thread is, so that an embedded node does not keep its application alive. */
+    private static EventLoopGroup eventLoop(String name) {
+        return new NioEventLoopGroup(
+                1, new DefaultThreadFactory(name, Thread.currentThread().isDaemon(), Thread.MAX_PRIORITY));
     }
 }

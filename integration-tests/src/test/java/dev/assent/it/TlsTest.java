@@ -56,6 +56,7 @@ class TlsTest {
     private static final Duration TIMEOUT = TlsCluster.TIMEOUT;
 
     private final TlsCluster cluster;
+    private final HttpClient client = HttpClient.newHttpClient();
 
     @TempDir
     private Path directory;
@@ -142,7 +143,7 @@ class TlsTest {
     void readinessProbeNeedsNoCertificate() {
         HttpRequest probe = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + cluster.httpPort(1) + "/ready"))
                 .build();
-        HttpClient client = HttpClient.newHttpClient();
+
         Await.that(
                 "the node is ready",
                 TIMEOUT,
@@ -150,6 +151,39 @@ class TlsTest {
                                 .join()
                                 .statusCode()
                         == 200);
+    }
+
+    @Test
+    void metricsReportDenialsAndTheCertificate() throws Exception {
+        String denied = "assent_node_refusals_total{reason=\"denied\"}";
+        assertThat(metric("assent_node_certificate_left_ratio")).isStrictlyBetween(0.0, 1.0);
+
+        double before = metric(denied);
+        cluster.command("service/orders", "cluster", "status");
+        Await.that("the denied call is counted", TIMEOUT, () -> metric(denied) > before);
+
+        double calls = metric(denied);
+        try (Ledger ledger = new Ledger(directory, "ledger");
+                Assent impostor = cluster.service("orders")
+                        .development(true)
+                        .resource("payments-db", ledger.pool())
+                        .start()) {
+            Await.that("the denied streams are counted", TIMEOUT, () -> metric(denied) > calls);
+        }
+    }
+
+    /** Returns the value of a series on the first node. */
+    private double metric(String series) {
+        HttpRequest scrape = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + cluster.httpPort(1) + "/metrics"))
+                .build();
+        return client.sendAsync(scrape, HttpResponse.BodyHandlers.ofString())
+                .join()
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(series + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(series.length())))
+                .findAny()
+                .orElseThrow();
     }
 
     // Otherwise any client that may begin a transaction could write to the log.

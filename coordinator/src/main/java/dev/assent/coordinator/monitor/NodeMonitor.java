@@ -40,6 +40,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,6 +64,7 @@ public final class NodeMonitor implements AutoCloseable {
     private final List<Runnable> closeActions = new ArrayList<>();
     private final ScheduledExecutorService diskSampler = thread("assent-monitor-disk");
     private final ScheduledExecutorService sampler = thread("assent-monitor");
+    private volatile LongSupplier deniedStreams = () -> 0;
     private boolean isClosed;
 
     /** Creates the meters without listening. */
@@ -133,6 +135,7 @@ public final class NodeMonitor implements AutoCloseable {
         if (isClosed) {
             return;
         }
+        deniedStreams = sessions::deniedStreamCount;
         watchPort("raft", raft.connections());
         counter("deadlocks", Tags.empty(), sessions::deadlockCount);
         for (ShardHandle shard : shards) {
@@ -153,8 +156,10 @@ public final class NodeMonitor implements AutoCloseable {
     private void watchCertificates(Optional<NodeCertificates> certificates) {
         counter(
                 "refusals",
-                Tags.of("reason", "denied"),
-                () -> certificates.map(NodeCertificates::denials).orElse(0L));
+                Tags.of("reason", ShardMeters.DENIED),
+                () -> certificates.map(NodeCertificates::denials).orElse(0L)
+                        + meters.denials()
+                        + deniedStreams.getAsLong());
         gauge(
                 "certificate.left.ratio",
                 Tags.empty(),

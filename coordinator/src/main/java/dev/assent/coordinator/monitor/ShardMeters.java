@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -27,6 +28,9 @@ import java.util.stream.Stream;
  * at 0 and a transaction needs no registry lookup. Thread-safe.
  */
 final class ShardMeters implements ShardObserver, TransactionHistory.Listener {
+    /** The label of denied calls. The ports deny calls too, so {@link NodeMonitor} defines that counter. */
+    static final String DENIED = "denied";
+
     private static final Duration[] BUCKETS = LongStream.of(
                     100, 500, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 1_000_000, 5_000_000)
             .mapToObj(micros -> Duration.ofNanos(micros * 1_000))
@@ -35,6 +39,7 @@ final class ShardMeters implements ShardObserver, TransactionHistory.Listener {
     private final MeterRegistry registry;
     private final List<OfShard> shards;
     private final Map<Enum<?>, Counter> refusals = new HashMap<>();
+    private final LongAdder denials = new LongAdder();
 
     private final class OfShard {
         final Timer turn;
@@ -60,9 +65,13 @@ final class ShardMeters implements ShardObserver, TransactionHistory.Listener {
         String name = NodeMonitor.PREFIX + "transactions";
         List<Counter> counters = new ArrayList<>();
         // MeterRegistry.counter(String, Tags) is missing in the Micrometer of Spring Boot 3.5, which can embed a node.
-        counters.add(Counter.builder(name).tags(tags.and("outcome", "committed", "cause", "none")).register(registry));
+        counters.add(Counter.builder(name)
+                .tags(tags.and("outcome", "committed", "cause", "none"))
+                .register(registry));
         for (AbortReason reason : AbortReason.values()) {
-            counters.add(Counter.builder(name).tags(tags.and("outcome", "aborted", "cause", label(reason))).register(registry));
+            counters.add(Counter.builder(name)
+                    .tags(tags.and("outcome", "aborted", "cause", label(reason)))
+                    .register(registry));
         }
         return counters;
     }
@@ -71,6 +80,7 @@ final class ShardMeters implements ShardObserver, TransactionHistory.Listener {
         this.registry = registry;
         this.shards = IntStream.range(0, shardCount).mapToObj(OfShard::new).toList();
         Stream.<Enum<?>>concat(Stream.of(Answer.Reason.values()), Stream.of(Command.Refusal.values()))
+                .filter(reason -> !label(reason).equals(DENIED))
                 .forEach(reason -> refusals.put(
                         reason, registry.counter(NodeMonitor.PREFIX + "refusals", "reason", label(reason))));
     }
@@ -118,15 +128,25 @@ final class ShardMeters implements ShardObserver, TransactionHistory.Listener {
 
     @Override
     public void effect(int shard, Effect effect, long nowNanos) {
-        Counter refusal = null;
         if (effect instanceof Effect.Reply reply && reply.answer() instanceof Answer.Refused refused) {
-            refusal = refusals.get(refused.reason());
+            countRefusal(refused.reason());
         } else if (effect instanceof Effect.Send send && send.command() instanceof Command.EnlistRefused refused) {
-            refusal = refusals.get(refused.refusal());
+            countRefusal(refused.refusal());
         }
-        if (refusal != null) {
-            refusal.increment();
+    }
+
+    private void countRefusal(Enum<?> reason) {
+        Counter counter = refusals.get(reason);
+        if (counter == null) {
+            denials.increment();
+        } else {
+            counter.increment();
         }
+    }
+
+    /** Returns the number of requests that the shards denied. */
+    long denials() {
+        return denials.sum();
     }
 
     @Override

@@ -34,6 +34,9 @@ final class ReplicaMonitor {
     /** The time without progress after which a write or a peer counts as stalled. */
     private static final Duration STALL = Duration.ofSeconds(3);
 
+    /** A node that has just started may have to wait for its peers to start. */
+    private static final Duration FIRST_ELECTION = Duration.ofSeconds(30);
+
     private final ShardReplica replica;
     private final AtomicReference<@Nullable Sync> lastSync = new AtomicReference<>();
     private volatile ReplicaHealth health = ReplicaHealth.UNKNOWN;
@@ -135,7 +138,8 @@ final class ReplicaMonitor {
         long term = info.getCurrentTerm();
         RaftPeerId leader = info.getLeaderId();
         if (leader == null) {
-            if (!isLeaderMissing && nowNanos - leaderSeenNanos > STALL.toNanos()) {
+            Duration grace = electedTerm == 0 ? FIRST_ELECTION : STALL;
+            if (!isLeaderMissing && nowNanos - leaderSeenNanos > grace.toNanos()) {
                 isLeaderMissing = true;
                 LOG.warn("Shard has no leader: node={}, shard={}, term={}", replica.self(), replica.shard(), term);
             }

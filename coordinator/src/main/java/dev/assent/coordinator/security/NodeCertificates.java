@@ -140,12 +140,17 @@ public final class NodeCertificates implements AutoCloseable {
     }
 
     /** Counts a denied call. Logs at most one in ten seconds, because the caller chooses how many there are. */
-    public void denied(String call, String reason) {
+    public void denied(String call, String identity, String reason) {
         long total = denials.incrementAndGet();
         Instant now = Instant.now();
         if (denialLogged.isBefore(now.minus(DENIAL_LOG_INTERVAL))) {
             denialLogged = now;
-            LOG.warn("Denied a call: call={}, cause={}, deniedSinceStart={}", call, reason, total);
+            LOG.warn(
+                    "Denied a call: call={}, identity={}, cause={}, deniedSinceStart={}",
+                    call,
+                    identity,
+                    reason,
+                    total);
         }
     }
 
@@ -238,7 +243,7 @@ public final class NodeCertificates implements AutoCloseable {
             Caller unused = authenticate(session);
             return false;
         } catch (CertificateException e) {
-            denied("an open connection", String.valueOf(e.getMessage()));
+            denied("an open connection", "unknown", String.valueOf(e.getMessage()));
             return true;
         }
     }

@@ -39,11 +39,12 @@ final class AuthorizationInterceptor implements ServerInterceptor {
             caller = certificates.authenticate(
                     Objects.requireNonNull(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION)));
         } catch (CertificateException e) {
-            return deny(call, String.valueOf(e.getMessage()));
+            return deny(call, "unknown", String.valueOf(e.getMessage()));
         }
         if (!AccessRules.allows(caller, method)) {
             return deny(
                     call,
+                    caller.identity().toString(),
                     caller.identity() + " has the role " + caller.role() + ", but the call requires one of "
                             + AccessRules.CALLS.getOrDefault(method, List.of()));
         }
@@ -54,9 +55,9 @@ final class AuthorizationInterceptor implements ServerInterceptor {
         return Contexts.interceptCall(Callers.contextOf(caller), call, headers, next);
     }
 
-    private <Q> ServerCall.Listener<Q> deny(ServerCall<Q, ?> call, String reason) {
+    private <Q> ServerCall.Listener<Q> deny(ServerCall<Q, ?> call, String identity, String reason) {
         String method = String.valueOf(call.getMethodDescriptor().getBareMethodName());
-        certificates.denied(method, reason);
+        certificates.denied(method, identity, reason);
         StatusRuntimeException refusal =
                 RpcErrors.failure(Status.Code.PERMISSION_DENIED, "DENIED", method + " is denied: " + reason + ".");
         call.close(refusal.getStatus(), Objects.requireNonNull(refusal.getTrailers()));

@@ -104,6 +104,10 @@ final class InstanceStream implements StreamObserver<MessageBytes> {
 
     /** Closes the stream from the node's side. */
     void end(StreamRefusal refusal) {
+        if (refusal.reason().equals("DENIED")) {
+            context.deniedStreams().increment();
+            LOG.warn("Denied a call: call={}, identity={}, cause={}", "Connect", caller.identity(), refusal.text());
+        }
         if (close(false)) {
             LOG.info(
                     "Closed a participant stream: instance={}, detail={}, reason={}",

@@ -62,6 +62,7 @@ public final class ParticipantSessions implements BindableService, AutoCloseable
                 new SessionTable(List.copyOf(byShard.values())),
                 ConcurrentHashMap.newKeySet(),
                 new LongAdder(),
+                new LongAdder(),
                 System::nanoTime);
         this.maxStreams = budget.maxAccounts();
         this.timer = Executors.newSingleThreadScheduledExecutor(task -> {
@@ -100,10 +101,15 @@ public final class ParticipantSessions implements BindableService, AutoCloseable
         return context.table().deadlocks().victimCount();
     }
 
+    /** Returns the number of streams that were closed because the caller's identity lacks a right. */
+    public long deniedStreamCount() {
+        return context.deniedStreams().sum();
+    }
+
     /** Reports the phases of a decided transaction to its initiator, if that traces the commit. */
     public void reportTimings(Timeline timeline) {
         context.table().timings().decided(timeline);
- }
+    }
 
     /** Describes the connected instances, for display. */
     public List<InstanceActivity> instances() {

@@ -13,6 +13,7 @@ import java.util.function.LongSupplier;
  * @param inboxes the inboxes of this node's shards, by shard number
  * @param openStreams all streams, including those that have not sent hello
  * @param unknownFrames counts the frames skipped because only newer peers know their kind or code
+ * @param deniedStreams counts the streams that were closed because the caller's identity lacks a right
  */
 record SessionContext(
         WelcomeInfo membership,
@@ -22,4 +23,5 @@ record SessionContext(
         SessionTable table,
         Set<InstanceStream> openStreams,
         LongAdder unknownFrames,
+        LongAdder deniedStreams,
         LongSupplier nanoClock) {}

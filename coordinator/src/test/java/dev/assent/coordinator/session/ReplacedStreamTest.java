@@ -55,6 +55,7 @@ class ReplacedStreamTest {
                 new SessionTable(List.of(inbox)),
                 ConcurrentHashMap.newKeySet(),
                 new LongAdder(),
+                new LongAdder(),
                 System::nanoTime);
         ServerCallStreamObserver<MessageBytes> first = mock();
         new InstanceStream(context, first).onNext(HELLO);

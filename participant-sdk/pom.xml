@@ -34,6 +34,10 @@
       <artifactId>grpc-netty-shaded</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-util</artifactId>
+    </dependency>
+    <dependency>
       <!-- Serializes TCC arguments. gRPC already depends on it. -->
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>

@@ -40,7 +40,8 @@ final class AnnotatedBeanRegistrar implements SmartInitializingSingleton {
     private final TransactionAttributeSource localAttributes = new AnnotationTransactionAttributeSource(false);
     private final List<String> problems = new ArrayList<>();
 
-    AnnotatedBeanRegistrar(ConfigurableListableBeanFactory beans, GlobalTransactionAdvisor advisor, StartupSummary summary) {
+    AnnotatedBeanRegistrar(
+            ConfigurableListableBeanFactory beans, GlobalTransactionAdvisor advisor, StartupSummary summary) {
         this.beans = beans;
         this.advisor = advisor;
         this.summary = summary;
@@ -71,18 +72,25 @@ final class AnnotatedBeanRegistrar implements SmartInitializingSingleton {
     private void register(String name, Class<?> declared, FrameworkSupport support) {
         Object bean = beans.isSingleton(name) ? beans.getBean(name) : null;
         Class<?> type = ClassUtils.getUserClass(bean == null ? declared : AopProxyUtils.ultimateTargetClass(bean));
+        // The declared type may hide a proxy from Assent.proxy, which applies the annotations itself, or a test's mock.
+        if (bean != null
+                && !isAdvised(bean)
+                && (isMock(bean) || !(beans.isFactoryBean(name) || GlobalTransactionAdvisor.isAnnotated(type)))) {
+            return;
+        }
         for (Method method : ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS)) {
             check(type, method);
         }
         if (bean != null && !isAdvised(bean)) {
-            problems.add("Bean '" + name + "' has no Spring proxy that applies its Assent annotations. Put them on a class"
-                    + " that Spring instantiates, keep spring.aop.auto enabled, and do not inject the bean into a bean"
-                    + " post-processor.");
+            problems.add(
+                    "Bean '" + name + "' has no Spring proxy that applies its Assent annotations. Put them on a class"
+                            + " that Spring instantiates, keep spring.aop.auto enabled, and do not inject the"
+                            + " bean into a bean post-processor.");
         } else if (!FrameworkSupport.declaresTcc(type)) {
             summary.add("transactional beans", name);
         } else if (bean == null) {
-            problems.add("Bean '" + name + "' declares TCC operations, which recovery calls outside any request. Make it a"
-                    + " singleton.");
+            problems.add("Bean '" + name
+                    + "' declares TCC operations, which recovery calls outside any request. Make it a" + " singleton.");
         } else {
             support.registerTcc(type, bean);
             summary.add("TCC beans", name);
@@ -91,7 +99,8 @@ final class AnnotatedBeanRegistrar implements SmartInitializingSingleton {
 
     private void check(Class<?> type, Method method) {
         Optional<GlobalTransactional> global = advisor.annotationOf(type, method);
-        global.map(annotation -> FrameworkSupport.findProblems(annotation, method)).ifPresent(problems::addAll);
+        global.map(annotation -> FrameworkSupport.findProblems(annotation, method))
+                .ifPresent(problems::addAll);
         boolean isInTransaction = GlobalTransactionAdvisor.isTry(method)
                 || global.map(GlobalTransactional::propagation)
                         .filter(level -> level != Propagation.NOT_SUPPORTED && level != Propagation.NEVER)
@@ -99,8 +108,19 @@ final class AnnotatedBeanRegistrar implements SmartInitializingSingleton {
         TransactionAttribute local = isInTransaction ? localAttributes.getTransactionAttribute(method, type) : null;
         if (local != null && LEAVING_LEVELS.contains(local.getPropagationBehavior())) {
             problems.add(ClassUtils.getQualifiedMethodName(method, type)
-                    + " has @Transactional with REQUIRES_NEW, NOT_SUPPORTED or NEVER, so its work would leave the global"
-                    + " transaction. Remove that propagation, or move it to @GlobalTransactional.");
+                    + " has @Transactional with REQUIRES_NEW, NOT_SUPPORTED or NEVER, so its work would leave the"
+                    + " global transaction. Remove that propagation, or move it to @GlobalTransactional.");
+        }
+    }
+
+    private static boolean isMock(Object bean) {
+        try {
+            Class<?> mockito =
+                    ClassUtils.forName("org.mockito.Mockito", bean.getClass().getClassLoader());
+            Method details = mockito.getMethod("mockingDetails", Object.class);
+            return (Boolean) details.getReturnType().getMethod("isMock").invoke(details.invoke(null, bean));
+        } catch (ReflectiveOperationException withoutMockito) {
+            return false;
         }
     }
 

@@ -28,6 +28,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
+import org.mockito.Mockito;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -177,8 +178,7 @@ class StartupTest {
     void onePropertySelectsThreePhaseCommit() {
         try (var context = Applications.named("three", Checkout.class)
                 .properties(TestServers.newDatabase(Applications.ITEMS).properties())
-                .properties(
-                        "assent.transaction.protocol=three-phase")
+                .properties("assent.transaction.protocol=three-phase")
                 .run()) {
             Checkout checkout = context.getBean(Checkout.class);
             checkout.buy("a");
@@ -202,6 +202,27 @@ class StartupTest {
                                 .properties("assent.coordinators=", "assent.begin-timeout=0"))
                         .getDescription())
                 .contains("assent.coordinators", "assent.begin-timeout");
+    }
+
+    public interface Probe {
+        @GlobalTransactional
+        boolean hasTransaction();
+    }
+
+    static class OwnProxy {
+        @Bean
+        Probe probe(Assent assent) {
+            return assent.proxy(Probe.class, () -> GlobalTransaction.current().isPresent());
+        }
+    }
+
+    @Test
+    void mocksAndProxiesOfTheSdkNeedNoSpringProxy() {
+        try (var context = Applications.named("mocked", OwnProxy.class)
+                .initializers(it -> it.getBeanFactory().registerSingleton("checkout", Mockito.mock(Checkout.class)))
+                .run()) {
+            assertThat(context.getBean(Probe.class).hasTransaction()).isTrue();
+        }
     }
 
     static class Mistakes {

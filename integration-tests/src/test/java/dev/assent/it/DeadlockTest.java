@@ -10,6 +10,15 @@ import dev.assent.api.TransactionId;
 import dev.assent.databases.MariaDbServer;
 import dev.assent.databases.MySqlServer;
 import dev.assent.databases.PostgresServer;
+import dev.assent.proto.tls.CertificateIdentity;
+import dev.assent.proto.tls.TlsFiles;
+import dev.assent.proto.tls.TlsMaterial;
+import dev.assent.proto.v1.Frame;
+import dev.assent.proto.v1.Hello;
+import dev.assent.proto.v1.InstanceMessage;
+import dev.assent.proto.v1.NodeMessage;
+import dev.assent.proto.v1.ParticipantServiceGrpc;
+import dev.assent.proto.v1.Waits;
 import dev.assent.samples.shop.DatabaseAddress;
 import dev.assent.sdk.Assent;
 import dev.assent.sdk.GlobalTransaction;
@@ -18,6 +27,7 @@ import dev.assent.sdk.TransactionAbortedException;
 import dev.assent.sdk.TransactionOptions;
 import dev.assent.sdk.TransactionalAction;
 import dev.assent.sdk.tcc.TccAction;
+import dev.assent.testkit.ClusterCertificates;
 import dev.assent.testkit.LocalCluster;
 import io.grpc.ClientInterceptors;
 import io.grpc.Grpc;
@@ -25,6 +35,7 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -48,7 +59,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.UnaryOperator;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -67,7 +78,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Tests deadlocks between real databases. Each service has its own SDK instance and streams, and the cluster has two
- * shards. {@code -Ddeadlock.tries=100} also measures the time to resolve a deadlock.
+ * shards and TLS. {@code -Ddeadlock.tries=100} also measures the time to resolve a deadlock.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Execution(ExecutionMode.SAME_THREAD)
@@ -81,6 +92,8 @@ class DeadlockTest {
     private final Map<LedgerDatabase, Service> services = new EnumMap<>(LedgerDatabase.class);
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private Path directory;
+    private Path serviceCertificate;
+    private Path strangerCertificate;
     private LocalCluster cluster;
     private Assent client;
 
@@ -109,6 +122,7 @@ class DeadlockTest {
             assent = open(Assent.builder(name)
                     .coordinators(cluster.addresses())
                     .development(true)
+                    .tls(serviceCertificate)
                     .resource(resource, ledger.pool())
                     .start());
             reserve = assent.tcc("reserve", Integer.class)
@@ -157,10 +171,14 @@ class DeadlockTest {
     @BeforeAll
     void start(@TempDir Path temporary) {
         directory = temporary;
-        cluster = open(LocalCluster.start(directory.resolve("cluster"), 1, 2, UnaryOperator.identity()));
+        ClusterCertificates certificates = new ClusterCertificates(directory.resolve("certificates"));
+        serviceCertificate = certificates.issueService("ledgers", "h2-db", "postgresql-db", "mariadb-db", "mysql-db");
+        strangerCertificate = certificates.issueService("stranger");
+        cluster = open(LocalCluster.start(directory.resolve("cluster"), 1, 2, certificates));
         client = open(Assent.builder("client")
                 .coordinators(cluster.addresses())
                 .development(true)
+                .tls(serviceCertificate)
                 .start());
     }
 
@@ -237,6 +255,7 @@ class DeadlockTest {
         Assent both = open(Assent.builder("both")
                 .coordinators(cluster.addresses())
                 .development(true)
+                .tls(serviceCertificate)
                 .resource(one.resource, one.ledger.pool())
                 .resource(other.resource, other.ledger.pool())
                 .start());
@@ -283,7 +302,10 @@ class DeadlockTest {
         assertThat(service.ledger.cents()).isEqualTo(before + 1);
     }
 
-    /** A deadlock on other rows of the same databases shows that the detector has evaluated the queue. */
+    /**
+     * A stranger also claims that the holder waits for each waiter. A deadlock on other rows of the same databases shows
+     * that the detector has evaluated the queue.
+     */
     @Test
     void longQueueOnOneRowHasNoVictim() throws Exception {
         Service one = service(LedgerDatabase.POSTGRESQL);
@@ -292,8 +314,14 @@ class DeadlockTest {
 
         try (GlobalTransaction holder = one.assent.begin(PATIENT)) {
             one.update(1);
-            IntStream.range(0, 10).forEach(i -> queue.add(start(one.assent, tx -> one.update(1))));
+            List<TransactionId> waiters = new CopyOnWriteArrayList<>();
+            IntStream.range(0, 10)
+                    .forEach(i -> queue.add(start(one.assent, tx -> {
+                        waiters.add(tx.xid());
+                        one.update(1);
+                    })));
             await().atMost(Duration.ofMinutes(1)).until(() -> one.ledger.connectionsInUse() > queue.size());
+            claimAsStranger(holder.xid(), waiters);
             assertOneVictim(
                     run(
                             new Transfer(client, one.call("update"), other.call("update")),
@@ -304,6 +332,59 @@ class DeadlockTest {
         }
 
         assertThat(queue).allSatisfy(waiter -> assertThat(waiter.join()).isEmpty());
+    }
+
+    /** Reports waits with the right xids and a guessed join token, and confirms them on request. */
+    private void claimAsStranger(TransactionId outer, List<TransactionId> inner) throws IOException {
+        TlsMaterial stranger = TlsFiles.in(strangerCertificate).read();
+        String nonce = "0123456789abcdef";
+        CompletableFuture<Boolean> isAccepted = new CompletableFuture<>();
+        Waits.Builder claims = Waits.newBuilder();
+        inner.forEach(xid -> claims.addNestedBuilder().setOuter(guessed(outer)).setInner(guessed(xid)));
+        LongFunction<InstanceMessage.Builder> report = round -> InstanceMessage.newBuilder()
+                .addFrames(Frame.newBuilder()
+                        .setKind(Frame.Kind.WAITS)
+                        .setWaits(claims.clone().setRound(round)));
+        ManagedChannel channel = Grpc.newChannelBuilder(cluster.address(0), stranger.credentials())
+                .build();
+        opened.push(channel::shutdownNow);
+        CompletableFuture<StreamObserver<InstanceMessage>> sent = new CompletableFuture<>();
+        StreamObserver<InstanceMessage> stream = ParticipantServiceGrpc.newStub(channel)
+                .connect(new StreamObserver<>() {
+                    @Override
+                    public void onNext(NodeMessage message) {
+                        isAccepted.complete(true);
+                        message.getFramesList().stream()
+                                .filter(Frame::hasWaits)
+                                .forEach(wanted -> sent.join()
+                                        .onNext(report.apply(wanted.getWaits().getRound())
+                                                .build()));
+                    }
+
+                    @Override
+                    public void onError(Throwable closed) {
+                        isAccepted.completeExceptionally(closed);
+                    }
+
+                    @Override
+                    public void onCompleted() {}
+                });
+        stream.onNext(report.apply(0)
+                .setHello(Hello.newBuilder()
+                        .setOldestVersion(1)
+                        .setNewestVersion(1)
+                        .setNonce(nonce)
+                        .setInstance(CertificateIdentity.instanceId(stranger.identity(), nonce)))
+                .build());
+        sent.complete(stream);
+        isAccepted.join();
+    }
+
+    private static Waits.Transaction.Builder guessed(TransactionId xid) {
+        return Waits.Transaction.newBuilder()
+                .setShard(xid.shard())
+                .setTerm(xid.term())
+                .setSeq(xid.seq());
     }
 
     /** Prints the times instead of asserting them, because they depend on the machine. */

@@ -108,7 +108,12 @@ public final class LocalCluster implements Cluster {
      * usual, but {@code cutOff} and {@code pause} are not supported, because the network cannot identify encrypted callers.
      */
     public static LocalCluster start(Path directory, int nodes, ClusterCertificates certificates) {
-        return start(new LocalCluster(directory, nodes, 1, UnaryOperator.identity(), Optional.of(certificates)));
+        return start(directory, nodes, 1, certificates);
+    }
+
+    /** Like {@link #start(Path, int, ClusterCertificates)}, with the given number of shards. */
+    public static LocalCluster start(Path directory, int nodes, int shards, ClusterCertificates certificates) {
+        return start(new LocalCluster(directory, nodes, shards, UnaryOperator.identity(), Optional.of(certificates)));
     }
 
     private static LocalCluster start(LocalCluster cluster) {

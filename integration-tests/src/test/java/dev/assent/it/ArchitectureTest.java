@@ -79,7 +79,6 @@ class ArchitectureTest {
             Map.entry(
                     "dev.assent.sdk.internal.dialect.h2.H2OpeningToken",
                     "a random token for each opening of a database"),
-            Map.entry("dev.assent.sdk.internal.threephase.PeerTransport", "the thread of the 3PC port"),
             Map.entry("dev.assent.sdk.internal.threephase.AcceptorTable", "generates the ticket key of a resource"),
             Map.entry("dev.assent.sdk.internal.jdbc.TableProbe", "random keys for the rows that it rolls back"),
             Map.entry(
@@ -120,23 +119,17 @@ class ArchitectureTest {
             Map.entry("dev.assent.testkit.ConsistencyChecker", "waits for cleanup, with a deadline")));
 
     /** The classes that may use gRPC's Netty transport, each with its reason. */
-    private static final Map<String, String> TRANSPORTS = Map.of(
-            "dev.assent.coordinator.server.ClientServer",
-            "the node's server",
-            "dev.assent.coordinator.server.ConnectionLimiter",
-            "accepts the server's connections",
-            "dev.assent.coordinator.server.ConnectionGuard",
-            "enforces transport-level limits",
-            "dev.assent.coordinator.monitor.HttpEndpoint",
-            "serves metrics and the readiness probe",
-            "dev.assent.samples.shop.ShopProcess",
-            "the sample's server",
-            "dev.assent.sdk.internal.threephase.PeerTransport",
-            "connections between participants",
-            "dev.assent.sdk.internal.session.NodeChannelFactory",
-            "connections to the nodes",
-            "dev.assent.sdk.internal.session.GrpcVersionCheck",
-            "checks that the transport can be loaded");
+    private static final Map<String, String> TRANSPORTS = Map.ofEntries(
+            Map.entry("dev.assent.coordinator.server.ClientServer", "the node's server"),
+            Map.entry("dev.assent.coordinator.server.ConnectionLimiter", "accepts the server's connections"),
+            Map.entry("dev.assent.coordinator.server.ConnectionGuard", "enforces transport-level limits"),
+            Map.entry("dev.assent.coordinator.monitor.HttpEndpoint", "serves metrics and the readiness probe"),
+            Map.entry("dev.assent.samples.shop.ShopProcess", "the sample's server"),
+            Map.entry("dev.assent.sdk.internal.threephase.PeerTransport", "connections between participants"),
+            Map.entry("dev.assent.sdk.internal.session.NodeChannelFactory", "connections to the nodes"),
+            Map.entry("dev.assent.sdk.internal.session.GrpcVersionCheck", "checks that the transport can be loaded"),
+            Map.entry("dev.assent.sdk.internal.threephase.PeerGate", "accepts the connections of the 3PC port"),
+            Map.entry("dev.assent.sdk.internal.threephase.PeerCredentials", "TLS between participants"));
 
     private static final Set<String> RANDOM_TYPES = Set.of(
             "java.util.Random",

@@ -13,6 +13,7 @@ import dev.assent.proto.peer.v1.AskRequest;
 import dev.assent.proto.peer.v1.PeerServiceGrpc;
 import dev.assent.proto.tls.IdentityTrustManager;
 import dev.assent.proto.tls.TlsFiles;
+import dev.assent.proto.tls.TlsMaterial;
 import dev.assent.proto.v1.Decision;
 import dev.assent.protocol.fault.FaultPoint;
 import dev.assent.protocol.threephase.AcceptorAnswer;
@@ -46,6 +47,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -63,6 +65,7 @@ import java.util.logging.Logger;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -232,6 +235,25 @@ class PeerSecurityTest {
                 .isEqualTo(Status.Code.UNAVAILABLE);
         assertThat(send(channel, new byte[0])).isEqualTo(Status.Code.INVALID_ARGUMENT);
         assertThat(logged).isEmpty();
+    }
+
+    @Test
+    @Tag("full")
+    void portPresentsARenewedCertificateWithoutARestart() throws Exception {
+        X509Certificate renewed = certificates.store().renew("service/stranger").certificate();
+        TlsMaterial client = TlsFiles.in(certificates.client()).read();
+        List<X509Certificate> presented = new CopyOnWriteArrayList<>();
+        ChannelCredentials recording = TlsChannelCredentials.newBuilder()
+                .keyManager(client.keyManager())
+                .trustManager(IdentityTrustManager.ignoringHostName(client::trustManager, presented::addAll))
+                .build();
+
+        Await.that("the port presents the renewed certificate", TIMEOUT, () -> {
+            ManagedChannel channel = channel(hostilePort, recording);
+            Status.Code code = send(channel, new byte[0]);
+            channel.shutdownNow();
+            return code == Status.Code.INVALID_ARGUMENT && presented.contains(renewed);
+        });
     }
 
     private static boolean isOpen(Socket socket) {

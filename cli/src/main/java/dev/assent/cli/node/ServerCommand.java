@@ -101,14 +101,15 @@ final class ServerCommand extends Command {
     private void printStarted(NodeConfig loaded, boolean isInitialized) {
         String address =
                 Member.address(loaded.node().listenHost(), loaded.node().clientPort());
+        String certs = loaded.tls().isPresent() ? " --certs ADMIN-DIRECTORY" : "";
         String state = isInitialized
                 ? "."
                 : " and is not part of a cluster yet.\nIf it was a member before, the disk of "
                         + loaded.node().dataDirectory()
                         + " is not mounted. Stop the node and mount the disk first.\n"
                         + "To create a cluster once all nodes are running: ./assent cluster init --config "
-                        + config + "\nTo join an existing cluster: ./assent cluster add "
-                        + loaded.self().clientAddress();
+                        + config + certs + "\nTo join an existing cluster: ./assent cluster add "
+                        + loaded.self().clientAddress() + certs;
         printLine(
                 Json.object()
                         .put("node", loaded.node().id().value())

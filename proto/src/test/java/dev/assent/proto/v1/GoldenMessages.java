@@ -44,6 +44,18 @@ final class GoldenMessages {
         all.put(
                 "Hello.secondInstance",
                 hello().toBuilder().addSecondInstanceResources("ledger").build());
+        all.put(
+                "Hello.ticketKeys",
+                hello().toBuilder()
+                        .putTicketKeys("orders-db", ByteString.copyFromUtf8("thirty-two bytes, known to few.."))
+                        .build());
+        all.put(
+                "JOIN.identities",
+                Frame.newBuilder()
+                        .setKind(Frame.Kind.JOIN)
+                        .setElectorate(Electorate.newBuilder()
+                                .addPeers(Peers.newBuilder().addIdentities("spiffe://shop/service/stock")))
+                        .build());
         all.put("Hello.nonce", hello().toBuilder().setNonce("0123456789abcdef").build());
         put(all, welcome());
         put(

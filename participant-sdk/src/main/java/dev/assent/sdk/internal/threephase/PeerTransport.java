@@ -10,8 +10,7 @@ import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -52,10 +51,11 @@ public final class PeerTransport implements AutoCloseable {
     private final List<Server> servers = new CopyOnWriteArrayList<>();
 
     /** @throws IOException if the certificate is unusable */
+    @SuppressWarnings("deprecation") // The replacement is missing from the oldest supported gRPC.
     public PeerTransport(Optional<TlsSource> tls) throws IOException {
         credentials = tls.isPresent() ? Optional.of(new PeerCredentials(tls.get())) : Optional.empty();
         ThreadFactory threads = task -> DaemonThreadFactory.single(task, PeerLogFilter.THREAD);
-        loop = new MultiThreadIoEventLoopGroup(1, threads, NioIoHandler.newFactory());
+        loop = new NioEventLoopGroup(1, threads);
         credentials.ifPresent(own -> {
             var unused = loop.scheduleWithFixedDelay(own::reload, RELOAD_SECONDS, RELOAD_SECONDS, TimeUnit.SECONDS);
         });

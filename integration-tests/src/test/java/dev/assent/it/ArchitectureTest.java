@@ -108,6 +108,8 @@ class ArchitectureTest {
             Map.entry("dev.assent.verify.chaos.Timeline", "timestamps faults"),
             Map.entry("dev.assent.verify.simulate.SimulateCommand", "reports the elapsed time"),
             Map.entry("dev.assent.samples.demo.Buyers", "runs buyer threads with random purchases"),
+            Map.entry("dev.assent.samples.demo.LiveDemo", "runs buyer threads with random purchases"),
+            Map.entry("dev.assent.samples.cli.DemoCommand", "registers a shutdown hook"),
             Map.entry("dev.assent.samples.demo.Demo", "measures the run's duration"),
             Map.entry("dev.assent.samples.shop.ShopProcess", "registers a shutdown hook"),
             Map.entry("dev.assent.testkit.Await", "waits for a condition, with a deadline"),

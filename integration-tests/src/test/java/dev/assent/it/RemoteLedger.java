@@ -65,6 +65,10 @@ final class RemoteLedger implements RemoteDatabaseProbe, AutoCloseable {
         TextCall.send(channel, "arm " + fault);
     }
 
+    void kill() {
+        process.kill();
+    }
+
     boolean isAlive() {
         return process.isAlive();
     }

@@ -105,6 +105,74 @@ class StuckTransactionsTest {
     }
 
     @Test
+    void transactionsOfADeadServiceAreFilteredAndResolvedInBulk() throws SQLException {
+        away.arm("commit.before-database:delay:millis=60000");
+        List<String> xids = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            xids.add(committed("bulk-" + i).toString());
+        }
+        away.kill();
+        GlobalTransaction other = initiator.begin();
+        Ledger.write(initiator.dataSource("home-db"), "other");
+        Await.that(
+                "only the dead service is awaited",
+                TIMEOUT,
+                () -> tx("list", "--resource=away-db", "--owner=home")
+                                .output()
+                                .split("waits for away-db, which has no running", -1)
+                                .length
+                        == 4);
+
+        Result unconfirmed = tx("abandon", "--resource=away-db", "--confirm=2", REASON);
+        assertThat(unconfirmed.exitCode()).as(unconfirmed.output()).isEqualTo(2);
+        assertThat(unconfirmed.output()).contains("--confirm 3");
+        assertRejected("has changed", tx("abandon", xids.get(0), "--if-version=0", REASON));
+        assertThat(tx("list").output()).doesNotContain("abandoned");
+        assertThat(tx("abandon", "--resource=away-db", "--confirm=3", REASON).exitCode())
+                .isZero();
+        assertThat(tx("settle", "--resource=away-db", "--confirm=3", "--reason=in bulk")
+                        .exitCode())
+                .isZero();
+        assertThat(InProcessCli.run("audit", "--nodes=" + cluster.addresses())
+                        .output()
+                        .lines()
+                        .filter(line -> line.contains("in bulk")))
+                .hasSize(3);
+
+        other.commit();
+        away.restart();
+        Await.that(
+                "the branches commit",
+                TIMEOUT,
+                () -> away.committedIds().containsAll(List.of("bulk-0", "bulk-1", "bulk-2")));
+    }
+
+    @Test
+    void errorOfAFailingCommitIsShown() throws SQLException {
+        away.arm("commit.before-database:throw");
+        String xid = committed("failing").toString();
+        Await.that("the error is shown", TIMEOUT, () -> tx("show", xid).output().contains("away-db, whose commit failed"));
+
+        away.arm("commit.before-database:delay:millis=1");
+        Await.that("the branch commits", TIMEOUT, () -> away.committedIds().contains("failing"));
+    }
+
+    @Test
+    void completedAbortShowsItsFirstCauseAndTimeline() throws SQLException {
+        GlobalTransaction open = initiator.begin();
+        Ledger.write(initiator.dataSource("home-db"), "regretted");
+        open.setRollbackOnly("no stock");
+        assertThatThrownBy(open::commit).isInstanceOf(TransactionAbortedException.class);
+        String xid = open.xid().toString();
+
+        Await.that(
+                "the abort is complete", TIMEOUT, () -> tx("show", xid).output().contains(" ABORTED "));
+        assertThat(tx("show", xid).output()).contains("no stock", "TIMELINE", "x first cause");
+        assertThat(tx("list", "--cause=ROLLBACK_ONLY").output()).contains(xid);
+        assertThat(tx("list", "--cause=TIMEOUT").output()).doesNotContain(xid);
+    }
+
+    @Test
     void manuallyRolledBackBranchIsShownAndSettled() throws Exception {
         TransactionId xid = commitWhileAwayCrashes("undone");
         rollBackManually("away");

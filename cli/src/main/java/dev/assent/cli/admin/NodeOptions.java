@@ -98,7 +98,7 @@ public final class NodeOptions {
     }
 
     /** Returns the caller's certificate, or else that of the node in {@code --config}, which can only read the status. */
-    Optional<TlsMaterial> certificate() {
+    public Optional<TlsMaterial> certificate() {
         return certificate.read(
                 System.getenv(),
                 configs().stream().findFirst().flatMap(NodeConfig::tls).map(TlsSettings::files));

@@ -59,7 +59,7 @@ public record TimelineLayout(List<Lane> lanes, Optional<Double> decision, List<G
      * @param cause the position at which this lane caused the abort, if it did
      * @param summary the last event and its time, or the current phase and its duration
      */
-    public record Lane(String name, List<Bar> bars, Optional<Double> cause, String summary) {}
+    public record Lane(String name, List<Bar> bars, Optional<Double> cause, String summary, boolean isOpen) {}
 
     /** A compressed wait. */
     public record Gap(double from, double to, long micros) {}
@@ -142,7 +142,7 @@ public record TimelineLayout(List<Lane> lanes, Optional<Double> decision, List<G
         String name = branch.isEmpty()
                 ? "coordinator"
                 : BranchId.parse(branch).resource().toString();
-        return new Lane(name, bars, cause, summary);
+        return new Lane(name, bars, cause, summary, phase != null);
     }
 
     /** Returns the time of the enlistment, or 0 if an earlier leader saw it. */

@@ -7,6 +7,7 @@ import dev.assent.cli.ExitCode;
 import dev.assent.coordinator.admin.AdminErrors;
 import dev.assent.coordinator.admin.client.AdminChannels;
 import dev.assent.coordinator.util.Problem;
+import dev.assent.proto.tls.TlsMaterial;
 import dev.assent.proto.v1.CoordinatorServiceGrpc;
 import dev.assent.proto.v1.CoordinatorServiceGrpc.CoordinatorServiceBlockingStub;
 import dev.assent.proto.v1.CoordinatorServiceGrpc.CoordinatorServiceFutureStub;
@@ -24,6 +25,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -35,13 +37,16 @@ import java.util.function.Function;
  */
 public final class TransactionClient {
     /** The timeout of each call. */
-    public static final Duration DEADLINE = Duration.ofSeconds(5);
+    public static final Duration DEADLINE = Duration.ofSeconds(10);
 
     private final AdminChannels channels;
     private final List<String> addresses;
+    private final Optional<TlsMaterial> certificate;
     private final Map<Integer, String> lastLeaders = new ConcurrentHashMap<>();
 
-    public TransactionClient(AdminChannels channels, Collection<String> addresses) {
+    /** @param certificate the certificate of the channels, used only to explain why no node answers */
+    public TransactionClient(AdminChannels channels, Collection<String> addresses, Optional<TlsMaterial> certificate) {
+        this.certificate = certificate;
         this.channels = channels;
         this.addresses = List.copyOf(addresses);
     }
@@ -117,7 +122,7 @@ public final class TransactionClient {
                     .filter(failure -> !AdminErrors.isUnreachable(failure))
                     .findFirst()
                     .map(failure -> rejected(failure, ""))
-                    .orElseGet(() -> UnreachableError.forNodes(addresses));
+                    .orElseGet(this::unreachable);
         }
         return responses;
     }
@@ -144,7 +149,7 @@ public final class TransactionClient {
             }
         }
         if (notLeader == null) {
-            throw UnreachableError.forNodes(addresses);
+            throw unreachable();
         }
         throw new CommandFailedException(
                 ExitCode.UNREACHABLE,
@@ -155,6 +160,12 @@ public final class TransactionClient {
                 notLeader);
     }
 
+    private CommandFailedException unreachable() {
+        Map<String, String> failures = new LinkedHashMap<>();
+        addresses.forEach(address -> failures.put(address, ""));
+        return UnreachableError.explained(failures, certificate);
+    }
+
     private static TransactionId parse(String xid) {
         try {
             return TransactionId.parse(xid);
@@ -162,8 +173,8 @@ public final class TransactionClient {
             throw new CommandFailedException(
                     ExitCode.USAGE,
                     new Problem(
-                            "The transaction ID is invalid: " + e.getMessage() + ".",
-                            "",
+                            "The transaction ID is invalid.",
+                            "The " + e.getMessage() + ".",
                             "Copy the complete ID from a log or an exception."),
                     e);
         }

@@ -89,9 +89,10 @@ public final class TransactionFormatter {
         return view.hasTimes() ? duration(view.getTimes().getAgeMicros()) : "-";
     }
 
-    /** Returns the name of the transaction's owner, or a dash if it is unknown. */
+    /** Returns the name of the transaction's owner, without an identity's scheme and domain, or a dash. */
     public static String owner(TransactionView view) {
-        return view.getTimes().getOwner().isEmpty() ? "-" : view.getTimes().getOwner();
+        String owner = view.getTimes().getOwner();
+        return owner.isEmpty() ? "-" : owner.replaceFirst("^[^/]+://[^/]+/", "");
     }
 
     /** Returns the distinct resources of the transaction's branches. */

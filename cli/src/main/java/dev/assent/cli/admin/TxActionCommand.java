@@ -99,7 +99,7 @@ abstract class TxActionCommand extends Command {
             ActionPlan.checkReason(reason);
         }
         try (AdminChannels channels = nodes.connect(TransactionClient.DEADLINE)) {
-            TransactionClient client = new TransactionClient(channels, nodes.addresses());
+            TransactionClient client = new TransactionClient(channels, nodes.addresses(), nodes.certificate());
             return xid.isEmpty() ? runInBulk(client) : runOnOne(client);
         }
     }

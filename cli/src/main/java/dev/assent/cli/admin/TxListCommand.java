@@ -58,7 +58,8 @@ final class TxListCommand extends Command {
                 .setRecent(recent || filter.impliesRecent())
                 .build();
         try (AdminChannels channels = nodes.connect(TransactionClient.DEADLINE)) {
-            TransactionList list = new TransactionClient(channels, nodes.addresses()).list(request);
+            TransactionList list =
+                    new TransactionClient(channels, nodes.addresses(), nodes.certificate()).list(request);
             print(json(list), text(list));
         }
         return ExitCode.OK;

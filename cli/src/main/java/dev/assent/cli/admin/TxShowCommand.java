@@ -27,7 +27,7 @@ final class TxShowCommand extends Command {
     @Override
     protected ExitCode run() {
         try (AdminChannels channels = nodes.connect(TransactionClient.DEADLINE)) {
-            TransactionView view = new TransactionClient(channels, nodes.addresses()).view(xid);
+            TransactionView view = new TransactionClient(channels, nodes.addresses(), nodes.certificate()).view(xid);
             print(TransactionFormatter.json(view), TransactionFormatter.details(view, terminal()));
         }
         return ExitCode.OK;

@@ -6,20 +6,27 @@ import static dev.assent.cli.console.Model.number;
 import dev.assent.cli.CommandFailedException;
 import dev.assent.cli.admin.TransactionFormatter;
 import dev.assent.cli.admin.TransactionList;
+import dev.assent.cli.admin.TxAction;
 import dev.assent.cli.console.ClusterWatcher.Interval;
 import dev.assent.cli.console.ClusterWatcher.Sample;
 import dev.assent.coordinator.admin.NodeStatus;
 import dev.assent.coordinator.admin.ShardMember;
 import dev.assent.coordinator.admin.client.ClusterSurvey;
 import dev.assent.coordinator.admin.client.ClusterSurvey.NodeResponse;
+import dev.assent.proto.v1.AuditEntry;
 import dev.assent.proto.v1.GetActivityRequest;
 import dev.assent.proto.v1.GetActivityResponse;
 import dev.assent.proto.v1.InstanceActivity;
+import dev.assent.proto.v1.ListAuditRequest;
 import dev.assent.proto.v1.ListTransactionsRequest;
 import dev.assent.proto.v1.ResourceActivity;
 import dev.assent.protocol.coordinator.NodeId;
 import dev.assent.protocol.coordinator.TransactionFilter;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -33,6 +40,9 @@ import java.util.stream.IntStream;
 /** Builds the pages about the whole cluster: Overview, Services and Audit. */
 final class ClusterPages {
     private static final int MAX_ATTENTION = 5;
+    private static final int AUDIT_ROWS = 200;
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     /** The number of intervals over which the current rates are averaged. */
     private static final int CURRENT_INTERVALS = 3;
@@ -295,6 +305,36 @@ final class ClusterPages {
     }
 
     Model audit() {
-        return Model.page("audit", "Audit").with("live", true);
+        ListAuditRequest request =
+                ListAuditRequest.newBuilder().setLimit(AUDIT_ROWS).build();
+        // A follower may lag, so merge the entries of all nodes.
+        List<Model> entries = cluster.client().askAll(stub -> stub.listAudit(request)).answers().values().stream()
+                .flatMap(answer -> answer.getEntriesList().stream())
+                .distinct()
+                .sorted(Comparator.comparingLong(AuditEntry::getAtMillis).reversed())
+                .limit(AUDIT_ROWS)
+                .map(ClusterPages::auditRow)
+                .toList();
+        return Model.page("audit", "Audit")
+                .with("live", true)
+                .with("entries", entries)
+                .with(
+                        "shown",
+                        entries.size() < AUDIT_ROWS
+                                ? "newest first"
+                                : "the newest " + AUDIT_ROWS + "; ./assent audit shows more");
+    }
+
+    private static Model auditRow(AuditEntry entry) {
+        boolean isOnTransaction = Arrays.stream(TxAction.values())
+                .anyMatch(action -> action.command().equals(entry.getAction()));
+        String[] target = entry.getTarget().split(" ", isOnTransaction ? 2 : 1);
+        return Model.of("time", TIME.format(Instant.ofEpochMilli(entry.getAtMillis())))
+                .with("action", entry.getAction())
+                .with("target", target[0])
+                .with("branch", target.length > 1 ? target[1] : "")
+                .with("href", isOnTransaction ? Model.link("/transaction", Map.of("xid", target[0])) : "")
+                .with("reason", entry.getReason())
+                .with("identity", entry.getIdentity());
     }
 }

@@ -5,6 +5,7 @@ import dev.assent.cli.admin.TransactionClient;
 import dev.assent.coordinator.admin.client.AdminChannels;
 import dev.assent.coordinator.admin.client.ClusterSurvey;
 import dev.assent.coordinator.admin.client.ClusterSurvey.NodeResponse;
+import dev.assent.proto.tls.TlsMaterial;
 import dev.assent.proto.v1.GetActivityRequest;
 import dev.assent.proto.v1.GetActivityResponse;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -62,11 +64,13 @@ final class ClusterWatcher implements AutoCloseable {
 
     private final AdminChannels channels;
     private final List<String> nodes;
+    private final Optional<TlsMaterial> certificate;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
     private final CompletableFuture<Void> firstSample = new CompletableFuture<>();
     private volatile Sample latest;
 
-    ClusterWatcher(AdminChannels channels, Collection<String> nodes) {
+    ClusterWatcher(AdminChannels channels, Collection<String> nodes, Optional<TlsMaterial> certificate) {
+        this.certificate = certificate;
         this.channels = channels;
         this.nodes = List.copyOf(nodes);
         this.latest = new Sample(
@@ -76,7 +80,7 @@ final class ClusterWatcher implements AutoCloseable {
                 Map.of(),
                 List.of(),
                 new TreeSet<>(),
-                new TransactionClient(channels, nodes));
+                new TransactionClient(channels, nodes, certificate));
     }
 
     void start() {
@@ -110,7 +114,7 @@ final class ClusterWatcher implements AutoCloseable {
                 .filter(node -> node.status().isPresent())
                 .map(NodeResponse::address)
                 .toList();
-        TransactionClient client = new TransactionClient(channels, answered.isEmpty() ? nodes : answered);
+        TransactionClient client = new TransactionClient(channels, answered.isEmpty() ? nodes : answered, certificate);
         Map<String, GetActivityResponse> activity = answered.isEmpty() ? Map.of() : activity(client);
         long nowNanos = System.nanoTime();
         List<Interval> intervals = new ArrayList<>(before.intervals());

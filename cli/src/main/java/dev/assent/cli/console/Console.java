@@ -10,6 +10,7 @@ import dev.assent.cli.ExitCode;
 import dev.assent.coordinator.admin.client.AdminChannels;
 import dev.assent.coordinator.config.Member;
 import dev.assent.coordinator.util.Problem;
+import dev.assent.proto.tls.TlsMaterial;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
@@ -57,11 +58,14 @@ public final class Console implements AutoCloseable {
      *
      * @param address where to listen; any address but a loopback address makes the console read-only, without a login
      * @param hostNames further names by which browsers may address the console, in lowercase
-     * @param needsLogin whether a browser must present the one-time token; required if the channels have a certificate
+     * @param certificate the certificate of the channels; with one, a browser must present the one-time token
      * @param onLogin receives the next link whenever one is used
      */
     public record Settings(
-            InetSocketAddress address, Set<String> hostNames, boolean needsLogin, Consumer<String> onLogin) {}
+            InetSocketAddress address,
+            Set<String> hostNames,
+            Optional<TlsMaterial> certificate,
+            Consumer<String> onLogin) {}
 
     private final Settings settings;
     private final boolean isReadOnly;
@@ -81,8 +85,9 @@ public final class Console implements AutoCloseable {
         Set<String> names = new HashSet<>(List.of("localhost", "127.0.0.1", "[::1]"));
         names.add(Member.address(settings.address().getHostString(), 0).replaceFirst(":0$", ""));
         names.addAll(settings.hostNames());
-        this.guard = new ConsoleGuard(names, server.getAddress().getPort(), settings.needsLogin() && !isReadOnly);
-        this.cluster = new ClusterWatcher(channels, nodes);
+        this.guard = new ConsoleGuard(
+                names, server.getAddress().getPort(), settings.certificate().isPresent() && !isReadOnly);
+        this.cluster = new ClusterWatcher(channels, nodes, settings.certificate());
         this.clusterPages = new ClusterPages(cluster);
         this.transactions = new TransactionPages(cluster);
         this.actions = new ActionPages(cluster);
@@ -113,7 +118,7 @@ public final class Console implements AutoCloseable {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getByName("127.0.0.1"), port);
         try {
             return start(
-                    new Settings(address, Set.of(), false, link -> {}),
+                    new Settings(address, Set.of(), Optional.empty(), link -> {}),
                     new AdminChannels(ClusterWatcher.DEADLINE),
                     nodes);
         } catch (BindException e) {

@@ -73,7 +73,7 @@ public final class ConsoleCommand extends Command {
         Console.Settings settings = new Console.Settings(
                 address,
                 names,
-                !channels.isPlaintext(),
+                nodes.certificate(),
                 link -> printLine(
                         Json.object().put("console", link), "Signed in. The link for another browser is " + link));
         try (Console console = Console.start(settings, channels, addresses)) {

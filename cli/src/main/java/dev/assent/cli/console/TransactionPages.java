@@ -130,11 +130,17 @@ final class TransactionPages {
                 actions.add(button(action, label, Map.of("xid", xid, "branch", branch, "version", view.getVersion())));
             }
         }
+        boolean isComplete =
+                view.getTimes().getDurationMicros() < view.getTimes().getAgeMicros();
         Model page = row(view);
         page.putAll(Model.page("transaction", xid));
         return page.with("live", true)
                 .with("hasTimes", view.hasTimes())
-                .with("duration", TransactionFormatter.duration(view.getTimes().getDurationMicros()))
+                .with(
+                        "duration",
+                        isComplete
+                                ? TransactionFormatter.duration(view.getTimes().getDurationMicros())
+                                : "")
                 .with(
                         "remaining",
                         view.getRemainingMillis() <= 0
@@ -175,7 +181,9 @@ final class TransactionPages {
         TimelineLayout layout = TimelineLayout.of(view);
         return Model.of(
                         "lanes",
-                        layout.lanes().stream().map(TransactionPages::lane).toList())
+                        layout.lanes().stream()
+                                .map(lane -> lane(lane).with("isLate", view.getStuck() && lane.isOpen()))
+                                .toList())
                 .with("decision", layout.decision().map(Model::percent).orElse(""))
                 .with(
                         "hasCross",

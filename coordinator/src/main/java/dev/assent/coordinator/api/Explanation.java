@@ -63,7 +63,7 @@ record Explanation(String text, String advice) {
                 new Explanation(
                         "Waits for a quorum of its branches to accept the three-phase commit.",
                         isLate ? "Start the services and databases of " + resources(view.branches()) + "." : "");
-            case "COMMITTING", "ENDING", "COMMITTED" -> new Explanation("Committed in every branch.", "");
+            case "COMMITTING", "ENDING", "COMMITTED" -> new Explanation("Committed, and no branch is pending.", "");
             case "ABORTING", "ABORTED" ->
                 view.cause()
                         .map(Explanation::aborted)
@@ -82,9 +82,10 @@ record Explanation(String text, String advice) {
     }
 
     private static Explanation aborted(AbortCause cause) {
+        String advice = AbortText.advice(cause.kind(), cause.branch());
         return new Explanation(
                 AbortText.sentence("Aborted: " + AbortText.cause(cause.kind(), cause.branch(), cause.detail())),
-                AbortText.advice(cause.kind(), cause.branch()));
+                advice.isEmpty() ? "Run the work again only after this cause is removed." : advice);
     }
 
     private static Explanation heuristic(BranchView branch) {
@@ -127,10 +128,10 @@ record Explanation(String text, String advice) {
                 .toList();
         if (!unserved.isEmpty()) {
             return Optional.of(new Explanation(
-                    start + resources(unserved) + ", which no running service serves.",
-                    "Start a service of " + resources(unserved)
-                            + ", which then completes the branch and releases its locks."
-                            + " Abandon the branch only if its database is permanently lost."));
+                    start + resources(unserved) + ", which has no running instance.",
+                    "Start the service of " + resources(unserved)
+                            + ", which then completes the branch. Abandon the branch only if its database is"
+                            + " permanently lost."));
         }
         return failing(waiting)
                 .map(branch -> failure(view, branch, start))

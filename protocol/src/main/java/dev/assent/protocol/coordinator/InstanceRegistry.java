@@ -158,7 +158,7 @@ final class InstanceRegistry {
     /** Returns the instance's ID for a message, followed by its name if it has one. */
     String describe(InstanceId instance) {
         Instance found = known.get(instance);
-        return found == null || found.name().equals(instance.incarnation())
+        return found == null || found.name().endsWith(instance.incarnation())
                 ? instance.toString()
                 : instance + " (" + found.name() + ")";
     }

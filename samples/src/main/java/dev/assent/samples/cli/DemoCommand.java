@@ -4,15 +4,20 @@ import dev.assent.cli.Command;
 import dev.assent.cli.CommandRunner;
 import dev.assent.cli.EmptyDirectory;
 import dev.assent.cli.ExitCode;
+import dev.assent.cli.Json;
 import dev.assent.cli.Progress;
 import dev.assent.cli.TemporaryDirectory;
 import dev.assent.samples.demo.Databases;
 import dev.assent.samples.demo.Demo;
 import dev.assent.samples.demo.DemoReport;
+import dev.assent.samples.demo.LiveDemo;
 import dev.assent.samples.demo.ProtocolMix;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -33,7 +38,13 @@ import picocli.CommandLine.Option;
             "",
             "Exits with 0 only if the databases match the outcomes and no branch is in doubt."
         },
-        footer = {"", "Examples:", "  ./assent demo --purchases 1000 --json", "  ./assent demo --db mixed --tls"})
+        footer = {
+            "",
+            "Examples:",
+            "  ./assent demo --purchases 1000 --json",
+            "  ./assent demo --console",
+            "  ./assent demo --db mixed --tls"
+        })
 public final class DemoCommand extends Command {
     @Option(
             names = "--db",
@@ -78,6 +89,13 @@ public final class DemoCommand extends Command {
             description = "Keep databases, logs and output in this directory, which must be empty or new.")
     private @Nullable Path keep;
 
+    @Option(
+            names = "--console",
+            description =
+                    "Keep running under a light load and repeated faults, and serve the console to watch it. Press"
+                            + " Ctrl-C to stop. Makes no audit.")
+    private boolean hasConsole;
+
     /** Runs the command and exits the process. */
     public static void main(String... arguments) {
         CommandRunner.main(new DemoCommand(), arguments);
@@ -89,14 +107,20 @@ public final class DemoCommand extends Command {
             throw usageError(
                     "--purchases must be 100 to 100000, not " + purchases + ".", "Choose a value in that range.");
         }
+        if (hasConsole && usesTls) {
+            throw usageError("--console and --tls exclude each other.", "Omit one of them.");
+        }
         Optional<String> unavailable = Demo.whyUnavailable(databases);
         if (unavailable.isPresent()) {
             throw usageError("--db " + databases + ": " + unavailable.get() + ".", "Choose another database.");
         }
         Path directory = keep == null ? TemporaryDirectory.create("assent-demo-") : emptyDirectory(keep);
+        Demo.Plan plan = new Demo.Plan(databases, protocols, purchases, seed, usesTls);
+        if (hasConsole) {
+            return runLive(directory, plan);
+        }
         boolean passed = false;
         try (Progress progress = progress()) {
-            Demo.Plan plan = new Demo.Plan(databases, protocols, purchases, seed, usesTls);
             Demo.Run run = new Demo(directory, plan, progress).run();
             progress.close();
             print(DemoReport.json(run), DemoReport.text(run, terminal()));
@@ -108,6 +132,32 @@ public final class DemoCommand extends Command {
             } else if (keep == null) {
                 TemporaryDirectory.delete(directory);
             }
+        }
+    }
+
+    private ExitCode runLive(Path directory, Demo.Plan plan) throws IOException, SQLException {
+        CompletableFuture<Boolean> cleanedUp = new CompletableFuture<>();
+        try (Progress progress = progress()) {
+            LiveDemo demo = new LiveDemo(directory, plan, progress);
+            Runtime.getRuntime()
+                    .addShutdownHook(new Thread(
+                            () -> {
+                                demo.stop();
+                                cleanedUp
+                                        .completeOnTimeout(false, 20, TimeUnit.SECONDS)
+                                        .join();
+                            },
+                            "assent-stop"));
+            demo.run(url -> {
+                progress.close();
+                printLine(Json.object().put("console", url), "Open " + url + "\nPress Ctrl-C to stop.");
+            });
+            if (keep == null) {
+                TemporaryDirectory.delete(directory);
+            }
+            return ExitCode.OK;
+        } finally {
+            cleanedUp.complete(true);
         }
     }
 

@@ -236,10 +236,12 @@ public final class AssentRuntime implements Assent {
             Optional<PeerNetwork> peering,
             List<String> problems) {
         try {
+            InstanceId instance = instanceOf(config, nonce);
+            // The default name is new at each start, like the ID, but shows an operator which service this is.
             return new SessionIdentity(
-                    instanceOf(config, nonce),
+                    instance,
                     nonce,
-                    config.instanceName(),
+                    config.instanceName().isEmpty() ? config.service() + "-" + instance : config.instanceName(),
                     resources.names(),
                     Optional.empty(),
                     "assent-java " + config.service(),

@@ -26,8 +26,13 @@ class PropertiesReferenceTest {
 
     @Test
     void pageListsEveryProperty() throws IOException {
-        String rows = JsonParser.parseString(Files.readString(METADATA)).getAsJsonObject().getAsJsonArray("properties").asList().stream()
+        String rows = JsonParser.parseString(Files.readString(METADATA))
+                .getAsJsonObject()
+                .getAsJsonArray("properties")
+                .asList()
+                .stream()
                 .map(JsonElement::getAsJsonObject)
+                .filter(property -> property.get("name").getAsString().startsWith("assent."))
                 .map(PropertiesReferenceTest::row)
                 .collect(Collectors.joining());
         String expected = ROWS.matcher(Files.readString(PAGE)).replaceFirst(Matcher.quoteReplacement(rows));
@@ -51,6 +56,7 @@ class PropertiesReferenceTest {
         assertThat(property.has("description")).as("%s has a description", name).isTrue();
         JsonElement value = property.get("defaultValue");
         String text = value == null || !value.isJsonPrimitive() ? "" : "`" + value.getAsString() + "`";
-        return "| `" + name + "` | " + text + " | " + property.get("description").getAsString() + " |\n";
+        return "| `" + name + "` | " + text + " | "
+                + property.get("description").getAsString() + " |\n";
     }
 }

@@ -1,9 +1,9 @@
 package dev.assent.sdk.servlet;
 
-import dev.assent.sdk.internal.context.TransactionHeaders;
 import dev.assent.sdk.Assent;
 import dev.assent.sdk.http.IncomingCall;
 import dev.assent.sdk.http.IncomingCall.Result;
+import dev.assent.sdk.internal.context.TransactionHeaders;
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
@@ -72,7 +72,8 @@ public final class GlobalTransactionFilter implements Filter {
             reject(
                     httpResponse,
                     HttpServletResponse.SC_FORBIDDEN,
-                    "Cannot run the request in its global transaction: an earlier filter responded with status " + status
+                    "Cannot run the request in its global transaction: an earlier filter responded with status "
+                            + status
                             + ", for example to redirect to a login page. Check the request's credentials and path.");
         };
     }

@@ -1,29 +1,29 @@
 package dev.assent.spring.dev;
 
-import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.boot.logging.LoggingSystem;
-import org.springframework.boot.logging.LogLevel;
-import org.springframework.core.type.AnnotatedTypeMetadata;
-import org.springframework.util.ClassUtils;
-import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.core.env.Environment;
-import org.springframework.context.annotation.Bean;
+import dev.assent.spring.AssentAutoConfiguration;
 import dev.assent.spring.AssentConnectionDetails;
 import dev.assent.spring.ConditionalOnAssent;
-import org.springframework.boot.logging.LoggerConfiguration;
-import org.springframework.context.annotation.Condition;
-import org.springframework.boot.SpringBootConfiguration;
-import dev.assent.spring.AssentAutoConfiguration;
 import java.net.URL;
-import org.springframework.context.annotation.Conditional;
-import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
-import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.beans.factory.ListableBeanFactory;
 import java.nio.file.Path;
 import java.util.Objects;
-import org.springframework.context.annotation.ConditionContext;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggerConfiguration;
+import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.util.ClassUtils;
 
 /** Connects an application without {@code assent.coordinators} to the embedded coordinator. */
 @AutoConfiguration(before = AssentAutoConfiguration.class)
@@ -73,7 +73,9 @@ public final class AssentDevAutoConfiguration {
     /** A deployment that forgot its coordinators must not keep decisions on one node that no operator knows about. */
     private static void refuseIfPackaged(Class<?> application) {
         URL location = application.getResource("/" + application.getName().replace('.', '/') + ".class");
-        if (location == null || !location.getProtocol().equals("file") || location.getPath().matches(".*/(BOOT|WEB)-INF/.*")) {
+        if (location == null
+                || !location.getProtocol().equals("file")
+                || location.getPath().matches(".*/(BOOT|WEB)-INF/.*")) {
             throw new InvalidConfigurationPropertyValueException(
                     "assent.coordinators",
                     null,

@@ -1,9 +1,9 @@
 package dev.assent.spring.dev;
 
-import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.DefaultValue;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
  * The settings of the embedded coordinator. Applications with the same port share one coordinator.
@@ -14,4 +14,7 @@ import org.jspecify.annotations.Nullable;
  *     share the port. By default, .assent/dev/PORT in the user's home directory.
  */
 @ConfigurationProperties("assent.dev")
-public record AssentDevProperties(@DefaultValue("7100") int port, @Nullable Integer raftPort, @Nullable Path directory) {}
+public record AssentDevProperties(
+        @DefaultValue("7100") int port,
+        @Nullable Integer raftPort,
+        @Nullable Path directory) {}

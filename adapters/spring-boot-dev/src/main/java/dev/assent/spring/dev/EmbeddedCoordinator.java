@@ -1,34 +1,34 @@
 package dev.assent.spring.dev;
 
-import java.net.InetSocketAddress;
-import java.time.Duration;
-import dev.assent.protocol.coordinator.NodeId;
-import dev.assent.coordinator.admin.ClusterPlan;
-import dev.assent.spring.AssentConnectionDetails;
-import dev.assent.coordinator.admin.ClusterRefusedException;
-import java.util.concurrent.ScheduledExecutorService;
-import org.slf4j.LoggerFactory;
-import dev.assent.coordinator.admin.client.AdminChannels;
-import java.util.concurrent.CompletableFuture;
-import dev.assent.coordinator.NodeStartException;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
 import dev.assent.coordinator.CoordinatorNode;
-import java.util.concurrent.ExecutionException;
 import dev.assent.coordinator.NodeHooks;
-import java.util.concurrent.TimeoutException;
-import dev.assent.coordinator.config.NodeSettings;
+import dev.assent.coordinator.NodeStartException;
+import dev.assent.coordinator.admin.ClusterPlan;
+import dev.assent.coordinator.admin.ClusterRefusedException;
+import dev.assent.coordinator.admin.client.AdminChannels;
+import dev.assent.coordinator.admin.client.ClusterInitializer;
+import dev.assent.coordinator.config.Member;
 import dev.assent.coordinator.config.NodeConfig;
+import dev.assent.coordinator.config.NodeSettings;
+import dev.assent.protocol.coordinator.NodeId;
+import dev.assent.spring.AssentConnectionDetails;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Future;
-import org.slf4j.Logger;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
-import java.io.IOException;
-import dev.assent.coordinator.config.Member;
-import dev.assent.coordinator.admin.client.ClusterInitializer;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a one-node development cluster running on a loopback port for as long as any application needs it.

@@ -1,16 +1,16 @@
 package dev.assent.spring.boot4;
 
 import dev.assent.spring.ConditionalOnAssent;
+import dev.assent.spring.web.TransactionExchangeFilter;
+import dev.assent.spring.web.TransactionRequestInterceptor;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.restclient.RestTemplateCustomizer;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.client.support.RestClientHttpServiceGroupConfigurer;
 import org.springframework.web.reactive.function.client.support.WebClientHttpServiceGroupConfigurer;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
-import dev.assent.spring.web.TransactionExchangeFilter;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.AutoConfiguration;
-import dev.assent.spring.web.TransactionRequestInterceptor;
-import org.springframework.boot.restclient.RestTemplateCustomizer;
 
 /** Carries global transactions in the HTTP clients that Spring Boot 4 builds without making them beans. */
 @AutoConfiguration
@@ -29,7 +29,8 @@ public class AssentHttpClientAutoConfiguration {
     @ConditionalOnClass(RestClientHttpServiceGroupConfigurer.class)
     static class RestClientGroups {
         @Bean
-        RestClientHttpServiceGroupConfigurer assentRestClientGroupConfigurer(TransactionRequestInterceptor interceptor) {
+        RestClientHttpServiceGroupConfigurer assentRestClientGroupConfigurer(
+                TransactionRequestInterceptor interceptor) {
             return groups -> groups.forEachClient((group, builder) -> interceptor.addTo(builder));
         }
     }

@@ -1,23 +1,24 @@
 package dev.assent.spring.test;
 
-import org.springframework.test.context.ContextConfigurationAttributes;
-import org.springframework.beans.factory.support.BeanDefinitionRegistry;
-import org.springframework.test.context.TestContextAnnotationUtils;
-import java.util.List;
 import dev.assent.testkit.LocalCluster;
-import org.springframework.beans.factory.support.RootBeanDefinition;
-import org.springframework.test.context.MergedContextConfiguration;
-import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.test.context.ContextCustomizerFactory;
-import org.springframework.test.context.ContextCustomizer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.test.context.ContextConfigurationAttributes;
+import org.springframework.test.context.ContextCustomizer;
+import org.springframework.test.context.ContextCustomizerFactory;
+import org.springframework.test.context.MergedContextConfiguration;
+import org.springframework.test.context.TestContextAnnotationUtils;
 
 /** Implements {@link AutoConfigureAssent} for the Spring context. */
 final class AssentContextCustomizerFactory implements ContextCustomizerFactory {
     @Override
     public @Nullable ContextCustomizer createContextCustomizer(
             Class<?> test, List<ContextConfigurationAttributes> attributes) {
-        AutoConfigureAssent annotation = TestContextAnnotationUtils.findMergedAnnotation(test, AutoConfigureAssent.class);
+        AutoConfigureAssent annotation =
+                TestContextAnnotationUtils.findMergedAnnotation(test, AutoConfigureAssent.class);
         return annotation == null ? null : new Customizer(annotation.nodes());
     }
 

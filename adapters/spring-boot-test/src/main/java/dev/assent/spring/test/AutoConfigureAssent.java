@@ -1,14 +1,14 @@
 package dev.assent.spring.test;
 
-import java.lang.annotation.Retention;
-import java.lang.annotation.ElementType;
-import org.junit.jupiter.api.extension.ExtendWith;
-import java.lang.annotation.Target;
-import java.lang.annotation.Inherited;
 import dev.assent.testkit.LocalCluster;
 import dev.assent.testkit.junit.FaultMatrix;
 import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Inherited;
+import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Connects a {@code @SpringBootTest} to a cluster of real coordinator nodes in the test's JVM, in development mode. Test

@@ -1,19 +1,19 @@
 package dev.assent.spring.test;
 
-import java.util.HashMap;
-import dev.assent.testkit.junit.ClusterExtension;
-import java.nio.file.Files;
-import org.springframework.test.context.TestContextAnnotationUtils;
-import dev.assent.testkit.LocalCluster;
-import org.springframework.util.FileSystemUtils;
-import java.io.UncheckedIOException;
-import java.util.function.UnaryOperator;
-import java.nio.file.Path;
 import dev.assent.testkit.Cluster;
-import org.springframework.boot.SpringApplication;
+import dev.assent.testkit.LocalCluster;
+import dev.assent.testkit.junit.ClusterExtension;
 import java.io.IOException;
-import java.util.Optional;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.springframework.boot.SpringApplication;
+import org.springframework.test.context.TestContextAnnotationUtils;
+import org.springframework.util.FileSystemUtils;
 
 /** Provides the clusters of this JVM to the test kit's JUnit support. Thread-safe. */
 final class SharedClusterExtension extends ClusterExtension {

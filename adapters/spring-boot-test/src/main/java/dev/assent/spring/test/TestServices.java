@@ -1,15 +1,15 @@
 package dev.assent.spring.test;
 
-import java.util.concurrent.CopyOnWriteArrayList;
+import dev.assent.testkit.LocalCluster;
 import java.util.LinkedHashMap;
 import java.util.List;
-import org.springframework.context.ApplicationContext;
-import dev.assent.testkit.LocalCluster;
-import org.springframework.core.env.MapPropertySource;
-import org.springframework.context.ConfigurableApplicationContext;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.springframework.boot.SpringApplication;
-import java.util.Map;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.MapPropertySource;
 
 /**
  * Starts further Spring Boot applications in the test's JVM, connected to the same cluster. They stop with the test's

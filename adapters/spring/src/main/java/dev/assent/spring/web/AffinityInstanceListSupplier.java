@@ -1,19 +1,19 @@
 package dev.assent.spring.web;
 
-import org.springframework.cloud.client.loadbalancer.RequestData;
-import java.util.Comparator;
-import org.springframework.cloud.client.loadbalancer.RetryableRequestContext;
-import reactor.core.publisher.Flux;
-import org.springframework.http.HttpHeaders;
-import java.util.List;
-import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.cloud.loadbalancer.core.DelegatingServiceInstanceListSupplier;
 import java.nio.charset.StandardCharsets;
-import org.springframework.cloud.client.ServiceInstance;
-import org.springframework.cloud.client.loadbalancer.RequestDataContext;
-import org.springframework.cloud.client.loadbalancer.Request;
+import java.util.Comparator;
+import java.util.List;
 import java.util.UUID;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.loadbalancer.Request;
+import org.springframework.cloud.client.loadbalancer.RequestData;
+import org.springframework.cloud.client.loadbalancer.RequestDataContext;
+import org.springframework.cloud.client.loadbalancer.RetryableRequestContext;
+import org.springframework.cloud.loadbalancer.core.DelegatingServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
+import org.springframework.http.HttpHeaders;
+import reactor.core.publisher.Flux;
 
 /**
  * Offers Spring Cloud LoadBalancer one instance for each global transaction, so that all calls of the transaction use the
@@ -57,11 +57,12 @@ final class AffinityInstanceListSupplier extends DelegatingServiceInstanceListSu
             return all;
         }
         // A retry must be able to leave an instance that is down.
-        ServiceInstance failed = context instanceof RetryableRequestContext retry ? retry.getPreviousServiceInstance() : null;
+        ServiceInstance failed =
+                context instanceof RetryableRequestContext retry ? retry.getPreviousServiceInstance() : null;
         Comparator<ServiceInstance> preference = Comparator.<ServiceInstance, Boolean>comparing(
                         instance -> failed == null || !address(instance).equals(address(failed)))
-                .thenComparing(instance -> UUID.nameUUIDFromBytes(
-                        (xid + " " + address(instance)).getBytes(StandardCharsets.UTF_8)));
+                .thenComparing(instance ->
+                        UUID.nameUUIDFromBytes((xid + " " + address(instance)).getBytes(StandardCharsets.UTF_8)));
         return all.map(instances -> instances.stream().max(preference).stream().toList());
     }
 

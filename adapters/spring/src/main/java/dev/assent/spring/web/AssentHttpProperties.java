@@ -1,10 +1,10 @@
 package dev.assent.spring.web;
 
+import java.util.List;
+import java.util.Set;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
-import java.util.List;
-import java.util.Set;
 
 /**
  * The settings for HTTP calls in global transactions.
@@ -29,7 +29,8 @@ public record AssentHttpProperties(
             throw new IllegalArgumentException(
                     "assent.http.accepted-statuses must be from 400 to 499, not " + acceptedStatuses + ".");
         }
-        if (maxResponseSize.toBytes() < 1 || maxResponseSize.toBytes() > DataSize.ofGigabytes(1).toBytes()) {
+        if (maxResponseSize.toBytes() < 1
+                || maxResponseSize.toBytes() > DataSize.ofGigabytes(1).toBytes()) {
             throw new IllegalArgumentException(
                     "assent.http.max-response-size must be from 1B to 1GB, not " + maxResponseSize + ".");
         }

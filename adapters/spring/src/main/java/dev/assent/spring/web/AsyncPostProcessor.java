@@ -1,35 +1,35 @@
 package dev.assent.spring.web;
 
-import java.util.concurrent.Executor;
-import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
-import dev.assent.sdk.GlobalTransactional;
-import org.springframework.aop.Pointcut;
-import org.springframework.aop.support.AopUtils;
-import org.aopalliance.intercept.MethodInvocation;
-import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.LoggerFactory;
-import java.util.concurrent.atomic.AtomicReference;
-import dev.assent.sdk.TransactionSnapshot;
-import org.aopalliance.intercept.MethodInterceptor;
 import dev.assent.sdk.Assent;
-import dev.assent.sdk.spi.FrameworkSupport;
-import org.springframework.aop.Advisor;
-import org.springframework.aop.framework.Advised;
-import java.util.concurrent.CompletionException;
-import org.springframework.aop.support.DefaultPointcutAdvisor;
-import java.util.concurrent.ExecutionException;
+import dev.assent.sdk.GlobalTransactional;
 import dev.assent.sdk.Propagation;
-import org.springframework.core.MethodClassKey;
+import dev.assent.sdk.TransactionSnapshot;
+import dev.assent.sdk.spi.FrameworkSupport;
 import dev.assent.sdk.spi.FrameworkSupport.InterceptedCall;
-import java.util.function.Supplier;
-import java.util.concurrent.Future;
-import org.springframework.aop.ProxyMethodInvocation;
-import java.util.Objects;
-import org.slf4j.Logger;
 import java.lang.reflect.Method;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.Pointcut;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.core.MethodClassKey;
+import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
 
 /**
  * Decides whether an {@code @Async} method that is called in a global transaction takes part in it.
@@ -98,10 +98,10 @@ final class AsyncPostProcessor implements BeanPostProcessor {
             return true;
         }
         LOG.warn(
-                "An @Async method was called in a global transaction and runs outside it, so its work is not undone if the"
-                        + " transaction aborts: method={}.{}. To join, return a future and wait for it. If this is intended,"
-                        + " annotate the method with @GlobalTransactional(propagation = NOT_SUPPORTED) or REQUIRES_NEW."
-                        + " Logged once per method",
+                "An @Async method was called in a global transaction and runs outside it, so its work is not undone if"
+                        + " the transaction aborts: method={}.{}. To join, return a future and wait for it. If this is"
+                        + " intended, annotate the method with @GlobalTransactional(propagation = NOT_SUPPORTED) or"
+                        + " REQUIRES_NEW. Logged once per method",
                 type.getName(),
                 method.getName());
         return false;

@@ -1,12 +1,12 @@
 package dev.assent.spring.web;
 
-import org.springframework.core.PriorityOrdered;
 import dev.assent.sdk.GlobalTransaction;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.PriorityOrdered;
 import org.springframework.web.servlet.HandlerExceptionResolver;
 import org.springframework.web.servlet.ModelAndView;
-import jakarta.servlet.http.HttpServletRequest;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Marks an incoming call as failed when its controller throws, before any exception handler or filter can convert the

@@ -1,27 +1,27 @@
 package dev.assent.spring.web;
 
-import org.springframework.cloud.client.circuitbreaker.CircuitBreaker;
-import org.springframework.core.annotation.AnnotationUtils;
-import org.aopalliance.intercept.MethodInterceptor;
-import reactor.core.publisher.Flux;
-import io.github.resilience4j.core.functions.CheckedSupplier;
-import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.cloud.client.circuitbreaker.CircuitBreakerFactory;
-import io.github.resilience4j.spring6.fallback.FallbackExecutor;
-import org.aopalliance.intercept.MethodInvocation;
-import org.springframework.cloud.client.circuitbreaker.ReactiveCircuitBreakerFactory;
-import java.util.concurrent.CompletionStage;
 import dev.assent.sdk.GlobalTransaction;
-import org.springframework.cloud.client.circuitbreaker.ReactiveCircuitBreaker;
-import java.util.function.Supplier;
-import org.springframework.aop.framework.ProxyFactory;
+import dev.assent.sdk.TransactionSnapshot;
 import io.github.resilience4j.bulkhead.annotation.Bulkhead;
-import java.util.function.Function;
+import io.github.resilience4j.core.functions.CheckedSupplier;
+import io.github.resilience4j.spring6.fallback.FallbackExecutor;
 import java.lang.reflect.Method;
 import java.util.Optional;
-import reactor.core.publisher.Mono;
-import dev.assent.sdk.TransactionSnapshot;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.cloud.client.circuitbreaker.CircuitBreaker;
+import org.springframework.cloud.client.circuitbreaker.CircuitBreakerFactory;
+import org.springframework.cloud.client.circuitbreaker.ReactiveCircuitBreaker;
+import org.springframework.cloud.client.circuitbreaker.ReactiveCircuitBreakerFactory;
+import org.springframework.core.annotation.AnnotationUtils;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /**
  * Keeps the fallback of a circuit breaker from hiding missing work. An open circuit or a full bulkhead makes no call at all,
@@ -36,14 +36,16 @@ final class FallbackGuard {
     /** Marks the current thread's transaction rollback-only, unless the enclosing attempt is later undone. */
     private static void markFailed(Throwable failure) {
         IllegalStateException reason = new IllegalStateException(
-                "A circuit breaker's work failed or did not run, and a fallback cannot replace it: " + failure, failure);
+                "A circuit breaker's work failed or did not run, and a fallback cannot replace it: " + failure,
+                failure);
         try {
             // Unlike setRollbackOnly, a failed task belongs to the enclosing attempt or Try.
-            GlobalTransaction.current().ifPresent(transaction -> transaction
-                    .wrap((Runnable) () -> {
-                        throw reason;
-                    })
-                    .run());
+            GlobalTransaction.current()
+                    .ifPresent(transaction -> transaction
+                            .wrap((Runnable) () -> {
+                                throw reason;
+                            })
+                            .run());
         } catch (IllegalStateException expected) {
             // The transaction has recorded the failure, or no longer accepts work.
         }
@@ -83,7 +85,8 @@ final class FallbackGuard {
 
         @Override
         public <T> T run(Supplier<T> work, Function<Throwable, T> fallback) {
-            Optional<GlobalTransaction> transaction = TransactionSnapshot.capture().transaction();
+            Optional<GlobalTransaction> transaction =
+                    TransactionSnapshot.capture().transaction();
             return transaction.isEmpty()
                     ? breaker.run(work, fallback)
                     : breaker.run(transaction.get().wrapSupplier(work), guard(fallback));

@@ -1,27 +1,27 @@
 package dev.assent.spring.web;
 
-import java.io.EOFException;
-import org.springframework.beans.factory.BeanFactory;
 import dev.assent.sdk.Assent;
-import org.springframework.http.HttpHeaders;
-import org.springframework.util.function.SingletonSupplier;
-import java.util.List;
-import java.util.ArrayList;
-import dev.assent.sdk.http.OutgoingCall;
-import java.util.TreeMap;
-import org.springframework.http.HttpStatus;
 import dev.assent.sdk.http.HeaderValues;
-import java.io.InputStream;
-import java.util.function.Supplier;
-import java.util.Objects;
-import java.util.Locale;
-import java.util.HashSet;
-import java.util.Set;
-import java.util.Map;
-import java.util.Optional;
+import dev.assent.sdk.http.OutgoingCall;
+import java.io.EOFException;
 import java.io.IOException;
-import org.springframework.util.PatternMatchUtils;
+import java.io.InputStream;
 import java.net.URI;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpStatus;
+import org.springframework.util.PatternMatchUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Applies the rules that all HTTP clients share. Looks up its beans on first use, because post-processors and clients are

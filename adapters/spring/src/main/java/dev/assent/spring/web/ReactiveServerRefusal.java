@@ -1,14 +1,14 @@
 package dev.assent.spring.web;
 
-import org.springframework.web.server.WebFilter;
-import org.springframework.http.MediaType;
-import org.springframework.http.HttpStatus;
-import org.springframework.web.server.ServerWebExchange;
-import org.springframework.web.server.WebFilterChain;
-import org.springframework.http.server.reactive.ServerHttpResponse;
 import java.nio.charset.StandardCharsets;
-import reactor.core.publisher.Mono;
 import org.springframework.core.Ordered;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
+import org.springframework.http.server.reactive.ServerHttpResponse;
+import org.springframework.web.server.ServerWebExchange;
+import org.springframework.web.server.WebFilter;
+import org.springframework.web.server.WebFilterChain;
+import reactor.core.publisher.Mono;
 
 /**
  * Refuses the requests to a WebFlux server that carry a global transaction. Their work would run on threads and connections
@@ -16,7 +16,8 @@ import org.springframework.core.Ordered;
  */
 final class ReactiveServerRefusal implements WebFilter, Ordered {
     static final String MESSAGE = "Cannot run the request in its global transaction: Assent does not support WebFlux"
-            + " servers. Serve this endpoint with Spring MVC, or add this host to assent.http.exclude-hosts in the caller.";
+            + " servers. Serve this endpoint with Spring MVC, or add this host to assent.http.exclude-hosts in the"
+            + " caller.";
 
     @Override
     public int getOrder() {

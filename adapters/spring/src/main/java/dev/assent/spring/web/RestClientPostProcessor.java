@@ -1,13 +1,13 @@
 package dev.assent.spring.web;
 
-import org.springframework.web.client.RestTemplate;
-import org.springframework.web.client.RestClient;
-import java.util.List;
-import java.util.WeakHashMap;
-import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.beans.factory.SmartInitializingSingleton;
-import java.util.Set;
 import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.WeakHashMap;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.web.client.RestClient;
+import org.springframework.web.client.RestTemplate;
 
 /**
  * Adds the {@link TransactionRequestInterceptor} to client and builder beans. Spring Boot's customizers would miss the beans
@@ -15,7 +15,8 @@ import java.util.Collections;
  */
 final class RestClientPostProcessor implements BeanPostProcessor, SmartInitializingSingleton {
     private final TransactionRequestInterceptor interceptor;
-    private final Set<RestTemplate> templates = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+    private final Set<RestTemplate> templates =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     RestClientPostProcessor(TransactionRequestInterceptor interceptor) {
         this.interceptor = interceptor;
@@ -28,7 +29,8 @@ final class RestClientPostProcessor implements BeanPostProcessor, SmartInitializ
             templates.add(template);
         } else if (bean instanceof RestClient.Builder builder) {
             RestClient.Builder unused = interceptor.addTo(builder);
-        } else if (bean instanceof RestClient client && bean.getClass().getSimpleName().equals("DefaultRestClient")) {
+        } else if (bean instanceof RestClient client
+                && bean.getClass().getSimpleName().equals("DefaultRestClient")) {
             // A client is immutable. Other implementations, such as mocks, cannot be copied.
             return interceptor.addTo(client.mutate()).build();
         }

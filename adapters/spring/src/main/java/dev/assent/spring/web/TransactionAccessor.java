@@ -1,7 +1,7 @@
 package dev.assent.spring.web;
 
-import io.micrometer.context.ThreadLocalAccessor;
 import dev.assent.sdk.TransactionSnapshot;
+import io.micrometer.context.ThreadLocalAccessor;
 
 /**
  * Lets Reactor carry a thread's global transaction through an operator chain. Without it, a call or a statement in a

@@ -1,21 +1,21 @@
 package dev.assent.spring.web;
 
-import org.springframework.web.reactive.function.client.ClientRequest;
-import reactor.core.publisher.Flux;
-import org.springframework.web.reactive.function.client.ExchangeFunction;
-import org.springframework.beans.factory.config.BeanPostProcessor;
+import dev.assent.sdk.TransactionSnapshot;
 import dev.assent.sdk.http.OutgoingCall;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.io.buffer.DataBuffer;
-import org.springframework.web.reactive.function.client.ExchangeFilterFunction;
+import org.springframework.core.io.buffer.DataBufferUtils;
 import org.springframework.core.io.buffer.DefaultDataBufferFactory;
 import org.springframework.web.reactive.function.BodyExtractors;
-import org.springframework.core.io.buffer.DataBufferUtils;
-import org.springframework.web.reactive.function.client.WebClient;
-import java.util.concurrent.CancellationException;
+import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.ClientResponse;
-import java.util.Optional;
+import org.springframework.web.reactive.function.client.ExchangeFilterFunction;
+import org.springframework.web.reactive.function.client.ExchangeFunction;
+import org.springframework.web.reactive.function.client.WebClient;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import dev.assent.sdk.TransactionSnapshot;
 
 /**
  * Sends a global transaction with the requests of a {@link WebClient}. The transaction is that of the thread that blocks for
@@ -95,7 +95,8 @@ public final class TransactionExchangeFilter implements ExchangeFilterFunction {
         }
         return DataBufferUtils.join(response.body(BodyExtractors.toDataBuffers()), calls.maxResponseBytes())
                 .map(TransactionExchangeFilter::drain)
-                .map(bytes -> Flux.<DataBuffer>defer(() -> Flux.just(DefaultDataBufferFactory.sharedInstance.wrap(bytes))))
+                .map(bytes ->
+                        Flux.<DataBuffer>defer(() -> Flux.just(DefaultDataBufferFactory.sharedInstance.wrap(bytes))))
                 .defaultIfEmpty(Flux.empty())
                 .map(body -> response.mutate().body(consumed -> body).build());
     }

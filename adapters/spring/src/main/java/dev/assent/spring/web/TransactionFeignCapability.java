@@ -1,28 +1,26 @@
 package dev.assent.spring.web;
 
-import dev.assent.sdk.http.HeaderValues;
-import org.springframework.core.annotation.AnnotationUtils;
-import feign.Response;
-import java.util.LinkedHashMap;
-import java.util.Collection;
-import java.util.List;
-import java.time.Duration;
-import dev.assent.sdk.http.OutgoingCall;
-import org.springframework.http.HttpStatus;
-import feign.Request;
-import feign.Capability;
-import java.util.concurrent.ConcurrentHashMap;
-import org.springframework.core.env.Environment;
-import feign.Target;
-import feign.Client;
-import org.springframework.cloud.openfeign.FeignClient;
-import java.io.EOFException;
-import java.util.stream.Stream;
-import java.util.Optional;
-import java.io.IOException;
-import java.util.Map;
 import dev.assent.sdk.TransactionSnapshot;
+import dev.assent.sdk.http.HeaderValues;
+import dev.assent.sdk.http.OutgoingCall;
+import feign.Capability;
+import feign.Client;
+import feign.Request;
+import feign.Response;
+import feign.Target;
+import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.springframework.cloud.openfeign.FeignClient;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.core.env.Environment;
 
 /**
  * Sends the current global transaction with the requests of OpenFeign clients. It wraps the client, because a request
@@ -41,8 +39,9 @@ public final class TransactionFeignCapability implements Capability {
 
     @Override
     public Client enrich(Client client) {
-        return (request, options) ->
-                TransactionSnapshot.capture().transaction().isPresent() ? execute(client, request, options) : client.execute(request, options);
+        return (request, options) -> TransactionSnapshot.capture().transaction().isPresent()
+                ? execute(client, request, options)
+                : client.execute(request, options);
     }
 
     private Response execute(Client client, Request request, Request.Options options) throws IOException {
@@ -53,13 +52,19 @@ public final class TransactionFeignCapability implements Capability {
         headers.keySet().removeIf(HttpCalls::isTransactionHeader);
         started.ifPresent(call -> call.headers().forEach((name, value) -> headers.put(name, List.of(value))));
         Request sent = Request.create(
-                request.httpMethod(), request.url(), headers, request.body(), request.charset(), request.requestTemplate());
+                request.httpMethod(),
+                request.url(),
+                headers,
+                request.body(),
+                request.charset(),
+                request.requestTemplate());
         if (started.isEmpty()) {
             return client.execute(sent, options);
         }
         OutgoingCall call = started.get();
         try {
-            Response response = buffer(client.execute(sent, limit(options, call.remaining().orElseThrow())));
+            Response response =
+                    buffer(client.execute(sent, limit(options, call.remaining().orElseThrow())));
             call.completed(response.status(), headersOf(response));
             return response;
         } catch (IOException | RuntimeException e) {
@@ -74,7 +79,10 @@ public final class TransactionFeignCapability implements Capability {
         }
         try (response) {
             byte[] body = calls.read(
-                    response.request().httpMethod().name(), response.status(), headersOf(response), response.body().asInputStream());
+                    response.request().httpMethod().name(),
+                    response.status(),
+                    headersOf(response),
+                    response.body().asInputStream());
             return response.toBuilder().body(body).build();
         }
     }
@@ -96,7 +104,9 @@ public final class TransactionFeignCapability implements Capability {
     }
 
     private boolean dismissesNotFound(Request request) {
-        Target<?> target = request.requestTemplate() == null ? null : request.requestTemplate().feignTarget();
+        Target<?> target = request.requestTemplate() == null
+                ? null
+                : request.requestTemplate().feignTarget();
         return target != null && dismissesNotFound.computeIfAbsent(target, this::readDismiss404);
     }
 

@@ -1,23 +1,23 @@
 package dev.assent.spring.web;
 
-import org.springframework.http.client.ClientHttpResponse;
-import dev.assent.sdk.http.HeaderValues;
-import org.springframework.http.HttpHeaders;
-import java.util.ArrayList;
-import org.springframework.http.HttpStatusCode;
-import java.util.List;
-import dev.assent.sdk.http.OutgoingCall;
-import org.springframework.http.client.ClientHttpRequestInterceptor;
-import org.springframework.core.PriorityOrdered;
-import org.springframework.http.HttpRequest;
-import org.springframework.web.client.RestTemplate;
-import java.io.InputStream;
-import org.springframework.web.client.RestClient;
-import java.io.ByteArrayInputStream;
-import java.util.Optional;
-import java.io.IOException;
-import org.springframework.http.client.ClientHttpRequestExecution;
 import dev.assent.sdk.TransactionSnapshot;
+import dev.assent.sdk.http.HeaderValues;
+import dev.assent.sdk.http.OutgoingCall;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.springframework.core.PriorityOrdered;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpRequest;
+import org.springframework.http.HttpStatusCode;
+import org.springframework.http.client.ClientHttpRequestExecution;
+import org.springframework.http.client.ClientHttpRequestInterceptor;
+import org.springframework.http.client.ClientHttpResponse;
+import org.springframework.web.client.RestClient;
+import org.springframework.web.client.RestTemplate;
 
 /**
  * Sends the current global transaction with the requests of a {@link RestClient} or {@link RestTemplate}. It comes first in

@@ -1,22 +1,22 @@
 package dev.assent.spring.web;
 
 import dev.assent.sdk.Assent;
-import jakarta.servlet.Filter;
-import jakarta.servlet.http.HttpServletResponse;
-import org.springframework.web.util.pattern.PathPatternParser;
-import org.springframework.util.function.SingletonSupplier;
-import java.util.List;
-import jakarta.servlet.ServletException;
-import org.springframework.web.util.pattern.PathPattern;
-import org.springframework.http.HttpStatus;
-import jakarta.servlet.ServletRequest;
 import dev.assent.sdk.servlet.GlobalTransactionFilter;
-import org.springframework.http.server.RequestPath;
-import java.util.function.Supplier;
-import jakarta.servlet.ServletResponse;
+import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
-import java.io.IOException;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Supplier;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.server.RequestPath;
+import org.springframework.util.function.SingletonSupplier;
+import org.springframework.web.util.pattern.PathPattern;
+import org.springframework.web.util.pattern.PathPatternParser;
 
 /**
  * Runs each request in the global transaction that it carries, and enforces {@code assent.http.require-transaction}. Looks

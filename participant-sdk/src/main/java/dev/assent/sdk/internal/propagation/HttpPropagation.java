@@ -1,6 +1,5 @@
 package dev.assent.sdk.internal.propagation;
 
-import java.util.Set;
 import dev.assent.sdk.http.HeaderValues;
 import dev.assent.sdk.http.IncomingCall;
 import dev.assent.sdk.http.OutgoingCall;
@@ -9,6 +8,7 @@ import dev.assent.sdk.internal.context.TransactionContext;
 import io.grpc.Context;
 import java.net.URI;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +40,10 @@ public final class HttpPropagation {
         OutboundCall outbound =
                 new OutboundCall(txContext, method + " " + server + path, txContext.attemptIn(Context.current()));
         return new OutgoingHttpCall(
-                outbound, Set.copyOf(acceptedStatuses), txContext::remaining, () -> warnMissingReport(server, outbound, txContext));
+                outbound,
+                Set.copyOf(acceptedStatuses),
+                txContext::remaining,
+                () -> warnMissingReport(server, outbound, txContext));
     }
 
     private static String server(URI uri) {

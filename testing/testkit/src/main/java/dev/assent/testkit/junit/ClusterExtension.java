@@ -1,6 +1,5 @@
 package dev.assent.testkit.junit;
 
-import java.util.Optional;
 import dev.assent.cli.TemporaryDirectory;
 import dev.assent.testkit.Cluster;
 import dev.assent.testkit.LocalCluster;
@@ -11,6 +10,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
@@ -54,7 +54,8 @@ public class ClusterExtension
             Optional<Cluster> shared = sharedCluster(test);
             Running running = shared.isPresent()
                     ? new Running(shared.get(), Optional.empty())
-                    : start(AnnotationSupport.findAnnotation(test, AssentCluster.class).orElseThrow());
+                    : start(AnnotationSupport.findAnnotation(test, AssentCluster.class)
+                            .orElseThrow());
             ACTIVE_CLUSTERS.add(running.cluster());
             context.getStore(NAMESPACE).put(Running.class, running);
         }

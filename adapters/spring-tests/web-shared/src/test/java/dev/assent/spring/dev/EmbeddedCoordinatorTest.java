@@ -1,39 +1,38 @@
 package dev.assent.spring.dev;
 
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.nio.file.Files;
-import java.net.URL;
-import org.springframework.core.io.ClassPathResource;
-import org.springframework.boot.test.context.FilteredClassLoader;
-import java.net.URLClassLoader;
-import java.util.jar.JarOutputStream;
-import java.util.jar.JarEntry;
-import java.util.List;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.SpringApplication;
-import dev.assent.spring.web.Database;
-import dev.assent.sdk.Assent;
-import dev.assent.fixtures.Ports;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.junit.jupiter.api.io.TempDir;
-import dev.assent.sdk.OutcomeUnknownException;
-import org.junit.jupiter.params.ParameterizedTest;
+import static org.awaitility.Awaitility.await;
+
+import dev.assent.api.Outcome;
 import dev.assent.api.TransactionId;
-import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.jdbc.core.JdbcTemplate;
+import dev.assent.fixtures.Ports;
+import dev.assent.sdk.Assent;
+import dev.assent.sdk.OutcomeUnknownException;
+import dev.assent.spring.web.Database;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
-import org.springframework.context.ApplicationContext;
-import java.nio.file.Path;
-import org.springframework.boot.SpringBootConfiguration;
-import java.time.Duration;
-import org.junit.jupiter.api.Test;
+import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import dev.assent.api.Outcome;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Tests the development coordinator with applications that configure no cluster. */
 class EmbeddedCoordinatorTest {
@@ -93,7 +92,8 @@ class EmbeddedCoordinatorTest {
     @ParameterizedTest
     @ValueSource(strings = {"assent.coordinators=host:1", "assent.coordinators[0]=host:1", "assent.enabled=false"})
     void configuredApplicationStartsNoCoordinator(String property) {
-        runner().withPropertyValues(property).run(context -> assertThat(context).doesNotHaveBean(EmbeddedCoordinator.class));
+        runner().withPropertyValues(property)
+                .run(context -> assertThat(context).doesNotHaveBean(EmbeddedCoordinator.class));
     }
 
     @SpringBootConfiguration(proxyBeanMethods = false)
@@ -107,9 +107,10 @@ class EmbeddedCoordinatorTest {
             out.putNextEntry(new JarEntry(entry));
             out.write(new ClassPathResource(entry).getContentAsByteArray());
         }
-        try (FilteredClassLoader libraries = new FilteredClassLoader(
-                        name -> name.equals(entry) || name.equals(Packaged.class.getName()));
-                URLClassLoader loader = new URLClassLoader(new URL[] {jar.toUri().toURL()}, libraries)) {
+        try (FilteredClassLoader libraries =
+                        new FilteredClassLoader(name -> name.equals(entry) || name.equals(Packaged.class.getName()));
+                URLClassLoader loader =
+                        new URLClassLoader(new URL[] {jar.toUri().toURL()}, libraries)) {
             runner().withBean(loader.loadClass(Packaged.class.getName()))
                     .run(context -> assertThat(context.getStartupFailure())
                             .hasRootCauseInstanceOf(InvalidConfigurationPropertyValueException.class));

@@ -2,20 +2,21 @@ package dev.assent.spring.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.springframework.transaction.annotation.Transactional;
-import org.springframework.boot.test.system.CapturedOutput;
+
 import dev.assent.sdk.GlobalTransaction;
-import java.util.concurrent.TimeUnit;
-import dev.assent.sdk.Propagation;
-import java.io.IOException;
-import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import dev.assent.sdk.GlobalTransactional;
-import org.junit.jupiter.api.extension.ExtendWith;
-import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Test;
-import org.springframework.scheduling.annotation.Async;
+import dev.assent.sdk.Propagation;
 import dev.assent.sdk.TransactionAbortedException;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.transaction.annotation.Transactional;
 
 /** Tests {@code @Async} methods that are called in a global transaction. */
 class AsyncTest extends CallerTestBase {
@@ -26,7 +27,9 @@ class AsyncTest extends CallerTestBase {
         @Async
         public CompletableFuture<Boolean> awaited(Runnable work, boolean fails) {
             work.run();
-            return fails ? CompletableFuture.failedFuture(new IOException("failed")) : CompletableFuture.completedFuture(true);
+            return fails
+                    ? CompletableFuture.failedFuture(new IOException("failed"))
+                    : CompletableFuture.completedFuture(true);
         }
 
         @Async
@@ -66,7 +69,8 @@ class AsyncTest extends CallerTestBase {
 
     @Test
     void failureInsideAFutureAborts() {
-        assertAborts(tx -> assertThatThrownBy(jobs.awaited(() -> add("half"), true)::join).hasCauseInstanceOf(IOException.class));
+        assertAborts(tx ->
+                assertThatThrownBy(jobs.awaited(() -> add("half"), true)::join).hasCauseInstanceOf(IOException.class));
     }
 
     @Test

@@ -1,39 +1,38 @@
 package dev.assent.spring.web;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import org.springframework.http.ResponseEntity;
-import io.grpc.MethodDescriptor;
-
-import org.springframework.web.server.ResponseStatusException;
-import org.springframework.transaction.annotation.Transactional;
-import io.grpc.BindableService;
-import org.springframework.security.config.annotation.web.builders.HttpSecurity;
-import org.springframework.security.web.SecurityFilterChain;
-import org.springframework.web.bind.annotation.RestController;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.web.bind.annotation.GetMapping;
-import java.io.InputStream;
-import org.springframework.http.HttpStatus;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
-import java.io.ByteArrayInputStream;
-import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.context.annotation.Configuration;
 import dev.assent.sdk.GlobalTransaction;
-import org.springframework.context.annotation.Bean;
+import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCalls;
 import jakarta.servlet.Filter;
+import jakarta.servlet.ServletException;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import org.springframework.cloud.openfeign.FeignClient;
-import org.springframework.jdbc.core.JdbcTemplate;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import org.springframework.web.bind.annotation.PathVariable;
-import org.springframework.context.annotation.Import;
-import io.grpc.ServerServiceDefinition;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.cloud.openfeign.EnableFeignClients;
-import org.springframework.web.bind.annotation.PostMapping;
-import jakarta.servlet.ServletException;
+import org.springframework.cloud.openfeign.FeignClient;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.ResponseEntity;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.security.config.Customizer;
+import org.springframework.security.config.annotation.web.builders.HttpSecurity;
+import org.springframework.security.web.SecurityFilterChain;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.server.ResponseStatusException;
 
 /** A called service, written without knowledge of Assent. It runs as stock, payments and shipping. */
 @Configuration(proxyBeanMethods = false)

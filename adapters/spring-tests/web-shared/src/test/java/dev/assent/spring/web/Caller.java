@@ -1,37 +1,37 @@
 package dev.assent.spring.web;
 
-import org.springframework.cloud.client.loadbalancer.LoadBalanced;
-import org.springframework.web.client.RestClient;
-import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
-import java.util.stream.Stream;
-import org.springframework.web.service.annotation.PostExchange;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.web.bind.annotation.GetMapping;
 import dev.assent.spring.test.TestServices;
-import org.springframework.http.client.JdkClientHttpRequestFactory;
-import org.springframework.web.client.RestTemplate;
-import java.util.function.Supplier;
-import java.util.Optional;
 import io.github.resilience4j.bulkhead.annotation.Bulkhead;
-import org.springframework.scheduling.annotation.EnableAsync;
-import java.util.List;
-import org.springframework.web.reactive.function.client.WebClient;
-import org.springframework.context.annotation.Configuration;
-import org.springframework.beans.factory.annotation.Qualifier;
-import org.springframework.context.annotation.Bean;
-import org.springframework.cloud.openfeign.FeignClient;
-import org.springframework.beans.factory.InitializingBean;
-import org.springframework.test.context.DynamicPropertyRegistrar;
-import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.boot.SpringBootVersion;
-import java.net.URI;
-import org.springframework.web.bind.annotation.PathVariable;
-import org.springframework.context.annotation.Import;
-import java.util.concurrent.CompletableFuture;
-import org.springframework.cloud.openfeign.EnableFeignClients;
-import org.springframework.web.bind.annotation.PostMapping;
 import io.github.resilience4j.circuitbreaker.annotation.CircuitBreaker;
+import java.net.URI;
 import java.net.http.HttpClient;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.boot.SpringBootVersion;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.cloud.client.loadbalancer.LoadBalanced;
+import org.springframework.cloud.openfeign.EnableFeignClients;
+import org.springframework.cloud.openfeign.FeignClient;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
+import org.springframework.http.client.JdkClientHttpRequestFactory;
+import org.springframework.scheduling.annotation.EnableAsync;
+import org.springframework.test.context.DynamicPropertyRegistrar;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.client.RestClient;
+import org.springframework.web.client.RestTemplate;
+import org.springframework.web.reactive.function.client.WebClient;
+import org.springframework.web.service.annotation.PostExchange;
 
 /** The initiating application, with every kind of client. It starts the services that it calls. */
 @Configuration(proxyBeanMethods = false)
@@ -120,8 +120,9 @@ class Caller {
         return registry -> {
             registry.add("shipping.url", () -> shipping);
             for (String client : List.of("payments", "lookups")) {
- registry.add("spring.cloud.openfeign.client.config." + client + ".url", () -> TestServices.url(payments));
-}
+                registry.add(
+                        "spring.cloud.openfeign.client.config." + client + ".url", () -> TestServices.url(payments));
+            }
             registry.add("payments.grpc-port", payments.getBean(GrpcServerLifecycle.class)::getPort);
             registry.add(instances + "stock[0].uri", () -> stock.get(0));
             registry.add(instances + "stock[1].uri", () -> stock.get(1));

@@ -2,25 +2,26 @@ package dev.assent.spring.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.test.context.junit.jupiter.SpringExtension;
+
+import dev.assent.sdk.Assent;
+import dev.assent.sdk.TransactionAbortedException;
+import dev.assent.sdk.TransactionalAction;
+import dev.assent.spring.test.AutoConfigureAssent;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.extension.BeforeEachCallback;
-import org.springframework.web.client.RestClient;
-import dev.assent.sdk.Assent;
-import org.springframework.boot.test.context.SpringBootTest;
-import dev.assent.sdk.TransactionalAction;
-import java.util.function.Consumer;
-import org.springframework.test.context.DynamicPropertySource;
-import org.springframework.test.context.DynamicPropertyRegistry;
-import dev.assent.spring.test.AutoConfigureAssent;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
-import org.springframework.jdbc.core.JdbcTemplate;
-import org.junit.jupiter.api.BeforeEach;
+import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.ApplicationContext;
-import dev.assent.sdk.TransactionAbortedException;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.test.context.DynamicPropertyRegistry;
+import org.springframework.test.context.DynamicPropertySource;
+import org.springframework.test.context.junit.jupiter.SpringExtension;
+import org.springframework.web.client.RestClient;
 
 /** Runs tests in the {@link Caller}. All subclasses share one context, and with it the called services. */
 @SpringBootTest(

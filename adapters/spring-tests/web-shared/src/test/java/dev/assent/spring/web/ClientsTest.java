@@ -1,46 +1,47 @@
 package dev.assent.spring.web;
 
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.util.List;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.web.client.RestClient;
-import reactor.core.publisher.Mono;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.function.Supplier;
-import io.grpc.CallOptions;
-import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.web.client.RestTemplate;
-import io.grpc.Channel;
-import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
-import java.io.InputStreamReader;
-import java.net.Socket;
-import feign.FeignException;
-import java.io.BufferedReader;
-import org.springframework.grpc.client.GrpcChannelFactory;
-import org.springframework.web.client.support.RestClientAdapter;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import java.net.ServerSocket;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
 import dev.assent.spring.StartupSummary;
-import java.util.stream.IntStream;
-import java.net.InetAddress;
-import org.springframework.web.reactive.function.client.WebClient;
-import org.springframework.web.client.ResourceAccessException;
+import feign.FeignException;
+import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.stub.ClientCalls;
-import org.springframework.cloud.circuitbreaker.resilience4j.Resilience4JCircuitBreakerFactory;
-import java.util.function.Consumer;
+import java.io.BufferedReader;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.net.URI;
+import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
-import org.springframework.web.client.HttpClientErrorException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.springframework.web.service.invoker.HttpServiceProxyFactory;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cloud.circuitbreaker.resilience4j.ReactiveResilience4JCircuitBreakerFactory;
-import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
+import org.springframework.cloud.circuitbreaker.resilience4j.Resilience4JCircuitBreakerFactory;
+import org.springframework.grpc.client.GrpcChannelFactory;
+import org.springframework.web.client.HttpClientErrorException;
+import org.springframework.web.client.ResourceAccessException;
+import org.springframework.web.client.RestClient;
+import org.springframework.web.client.RestTemplate;
+import org.springframework.web.client.support.RestClientAdapter;
+import org.springframework.web.reactive.function.client.WebClient;
+import org.springframework.web.service.invoker.HttpServiceProxyFactory;
+import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /** Tests that every kind of client carries the transaction, and that no failure of a call is lost. */
@@ -97,24 +98,35 @@ class ClientsTest extends CallerTestBase {
                         .createClient(Caller.Entries.class)::add;
             case "gRPC" -> {
                 Channel channel = context.getBean(GrpcChannelFactory.class)
-                        .createChannel("static://127.0.0.1:" + context.getEnvironment().getProperty("payments.grpc-port"));
+                        .createChannel(
+                                "static://127.0.0.1:" + context.getEnvironment().getProperty("payments.grpc-port"));
                 yield id -> ClientCalls.blockingUnaryCall(channel, Callee.ADD_BY_GRPC, CallOptions.DEFAULT, id);
             }
             case "balanced RestTemplate" -> post(context.getBean("balancedTemplate", RestTemplate.class), balanced);
             case "balanced RestClient" ->
-                post(context.getBean("balancedRestClient", RestClient.Builder.class).build(), balanced);
+                post(
+                        context.getBean("balancedRestClient", RestClient.Builder.class)
+                                .build(),
+                        balanced);
             case "balanced WebClient" ->
-                id -> post(context.getBean("balancedWebClient", WebClient.Builder.class).build(), balanced, id).block();
+                id -> post(
+                                context.getBean("balancedWebClient", WebClient.Builder.class)
+                                        .build(),
+                                balanced,
+                                id)
+                        .block();
             default -> throw new AssertionError(kind);
         };
     }
 
     private static Consumer<String> post(RestClient client, String url) {
-        return id -> assertThat(client.post().uri(url, id).retrieve().body(String.class)).isEqualTo(id);
+        return id -> assertThat(client.post().uri(url, id).retrieve().body(String.class))
+                .isEqualTo(id);
     }
 
     private static Consumer<String> post(RestTemplate template, String url) {
-        return id -> assertThat(template.postForObject(url, null, String.class, id)).isEqualTo(id);
+        return id ->
+                assertThat(template.postForObject(url, null, String.class, id)).isEqualTo(id);
     }
 
     private static Mono<String> post(WebClient client, String url, String id) {
@@ -133,7 +145,8 @@ class ClientsTest extends CallerTestBase {
     @Test
     void loadBalancerRetryNeverCommitsTheWorkOfTheFailedRequest() {
         RestTemplate template = context.getBean("balancedTemplate", RestTemplate.class);
-        Throwable failure = catchThrowable(() -> assent.run(tx -> template.postForLocation("http://stock/flaky", null)));
+        Throwable failure =
+                catchThrowable(() -> assent.run(tx -> template.postForLocation("http://stock/flaky", null)));
         // The retry can commit alone only if it reaches the coordinator before the failed request's branch.
         assertThat(Database.committed()).isEqualTo(failure == null ? List.of("flaky2") : List.of());
         assertThat(Callee.FLAKY_REQUESTS).hasValue(2);
@@ -161,7 +174,9 @@ class ClientsTest extends CallerTestBase {
 
     @Test
     void webClientErrorThatTheApplicationIgnoresAborts() {
-        assertAborts(tx -> post(webClient, shipping + "/missing/{id}", "x").onErrorReturn("ignored").block());
+        assertAborts(tx -> post(webClient, shipping + "/missing/{id}", "x")
+                .onErrorReturn("ignored")
+                .block());
     }
 
     @Test
@@ -207,7 +222,8 @@ class ClientsTest extends CallerTestBase {
 
     @Test
     void threadPoolBulkheadIsRefused(@Autowired Caller.Guarded guarded) {
-        assertAborts(tx -> assertThatThrownBy(() -> guarded.runInPool(() -> stock.add("alone")).join())
+        assertAborts(tx -> assertThatThrownBy(
+                        () -> guarded.runInPool(() -> stock.add("alone")).join())
                 .isInstanceOf(IllegalStateException.class));
     }
 
@@ -215,7 +231,8 @@ class ClientsTest extends CallerTestBase {
     void callInAnAttemptCanBeRetriedThroughACircuitBreaker() {
         assent.run(tx -> {
             stock.add("taken");
-            assertThatThrownBy(() -> tx.attempt(() -> stock.add("taken"))).hasRootCauseInstanceOf(FeignException.InternalServerError.class);
+            assertThatThrownBy(() -> tx.attempt(() -> stock.add("taken")))
+                    .hasRootCauseInstanceOf(FeignException.InternalServerError.class);
             tx.attempt(() -> stock.add("free"));
         });
         assertThat(Database.committed()).containsExactly("free", "taken");
@@ -233,7 +250,11 @@ class ClientsTest extends CallerTestBase {
                             .retrieve()
                             .body(String.class))
                     .isEqualTo("false");
-            assertThatThrownBy(() -> restClient.post().uri(thirdParty + "/missing").retrieve().toBodilessEntity())
+            assertThatThrownBy(() -> restClient
+                            .post()
+                            .uri(thirdParty + "/missing")
+                            .retrieve()
+                            .toBodilessEntity())
                     .isInstanceOf(HttpClientErrorException.NotFound.class);
         });
         assertThat(Database.committed()).containsExactly("kept");
@@ -241,7 +262,8 @@ class ClientsTest extends CallerTestBase {
 
     @Test
     void oversizedResponseAborts() {
-        assertAborts(tx -> assertThatThrownBy(() -> restClient.get().uri(shipping + "/large").retrieve().toBodilessEntity())
+        assertAborts(tx -> assertThatThrownBy(() ->
+                        restClient.get().uri(shipping + "/large").retrieve().toBodilessEntity())
                 .isInstanceOf(ResourceAccessException.class));
     }
 
@@ -255,8 +277,15 @@ class ClientsTest extends CallerTestBase {
             Supplier<String> call = switch (kind) {
                 case "RestClient" -> () -> restClient.get().uri(uri).retrieve().body(String.class);
                 case "RestTemplate" ->
-                    () -> context.getBean("reconfiguredTemplate", RestTemplate.class).getForObject(uri, String.class);
-                case "WebClient" -> () -> webClient.get().uri(uri).retrieve().bodyToMono(String.class).block();
+                    () -> context.getBean("reconfiguredTemplate", RestTemplate.class)
+                            .getForObject(uri, String.class);
+                case "WebClient" ->
+                    () -> webClient
+                            .get()
+                            .uri(uri)
+                            .retrieve()
+                            .bodyToMono(String.class)
+                            .block();
                 default -> () -> lookups.get(uri);
             };
             assertAborts(tx -> assertThatThrownBy(call::get).isInstanceOf(RuntimeException.class));

@@ -1,17 +1,17 @@
 package dev.assent.spring.web;
 
-import java.util.List;
-import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.boot.SpringApplication;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import java.io.UncheckedIOException;
-import java.util.Map;
-import dev.assent.databases.PostgresSettings;
 import dev.assent.databases.PostgresServer;
-import java.nio.file.Path;
-import java.util.stream.Stream;
-import java.nio.file.Files;
+import dev.assent.databases.PostgresSettings;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.springframework.boot.SpringApplication;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.util.FileSystemUtils;
 
 /** One PostgreSQL database for the JVM. Every service writes to its table {@code entry}, as a resource of its own. */
@@ -42,14 +42,22 @@ public final class Database {
     /** Returns the properties of a service that uses the database. */
     public static Map<String, String> properties(String service) {
         return Map.of(
-                "spring.application.name", service,
-                "spring.datasource.url", SERVER.url("postgres"),
-                "spring.datasource.username", SERVER.user(),
-                "spring.datasource.password", SERVER.password(),
-                "spring.datasource.hikari.maximum-pool-size", "6",
-                "spring.datasource.hikari.minimum-idle", "1",
-                "spring.main.banner-mode", "off",
-                "server.address", "127.0.0.1");
+                "spring.application.name",
+                service,
+                "spring.datasource.url",
+                SERVER.url("postgres"),
+                "spring.datasource.username",
+                SERVER.user(),
+                "spring.datasource.password",
+                SERVER.password(),
+                "spring.datasource.hikari.maximum-pool-size",
+                "6",
+                "spring.datasource.hikari.minimum-idle",
+                "1",
+                "spring.main.banner-mode",
+                "off",
+                "server.address",
+                "127.0.0.1");
     }
 
     /** Returns the properties of a service as {@code name=value} pairs, followed by further pairs. */

@@ -662,6 +662,7 @@
               <include>src/test/java/**/*.java</include>
               <!-- These modules do not inherit from this POM. -->
               <include>adapters/spring-tests/*/src/test/java/**/*.java</include>
+              <include>samples/spring-*/**/src/*/java/**/*.java</include>
             </includes>
             <palantirJavaFormat>
               <version>${palantir-format.version}</version>
@@ -745,6 +746,8 @@
         <module>adapters/spring-tests/oldest</module>
         <module>adapters/spring-tests/web-boot4</module>
         <module>adapters/spring-tests/web-boot3</module>
+        <module>samples/spring-bank</module>
+        <module>samples/spring-shop</module>
       </modules>
     </profile>
     <profile>

@@ -28,8 +28,11 @@ import org.junit.jupiter.api.Test;
 class DocsTest {
     private static final Path ROOT = Path.of("..");
 
+    /** An SQL block is checked only if it names a source. */
     private static final Pattern BLOCK = Pattern.compile(
-            "(?:<!-- code: (\\S+) -->\\n)?```(java|proto|xml|properties)\\n(.*?)```\\n", Pattern.DOTALL);
+            "(?:<!-- code: (\\S+) -->\\n)?```(java|proto|xml|properties|(?<=-->\\n```)sql)\\n(.*?)```\\n",
+            Pattern.DOTALL);
+
     private static final Pattern MARK = Pattern.compile("^ *// (?:begin \\S+|end)\n", Pattern.MULTILINE);
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]*)\\)");
     private static final Pattern HEADING = Pattern.compile("^#{1,6} (.+)$", Pattern.MULTILINE);

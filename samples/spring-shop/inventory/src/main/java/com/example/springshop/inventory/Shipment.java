@@ -1,0 +1,3 @@
+package com.example.springshop.inventory;
+
+public record Shipment(String orderId, String item, int quantity) {}

@@ -1,0 +1,1 @@
+CREATE TABLE purchase_order (id VARCHAR(40) PRIMARY KEY, customer VARCHAR(40) NOT NULL, item VARCHAR(40) NOT NULL, quantity INT NOT NULL);

@@ -1,0 +1,5 @@
+package com.example.springshop.payments;
+
+import org.springframework.data.jpa.repository.JpaRepository;
+
+interface PaymentRepository extends JpaRepository<Payment, String> {}

@@ -33,7 +33,7 @@ public final class MemoryBudget {
     }
 
     /** Returns the number of accounts whose free allowances together fit in the budget. */
-    int maxAccounts() {
+    public int maxAccounts() {
         return (int) Math.max(1, Math.min(limitBytes / FREE_BYTES, Integer.MAX_VALUE));
     }
 

@@ -51,7 +51,8 @@ final class ShardReplica {
             }
         }
         this.core = new ShardCore(
-                new ShardIdentity(ClusterModel.CLUSTER, group.shard, node.slot.id, loop),
+                new ShardIdentity(
+                        ClusterModel.CLUSTER, group.shard, node.slot.id, loop, HostileParticipant.secretOf(model)),
                 model.parameters.shard(),
                 state);
         this.shardLoop = new SimulatedShardLoop(this);

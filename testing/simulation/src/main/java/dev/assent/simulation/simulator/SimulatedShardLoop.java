@@ -26,6 +26,7 @@ final class SimulatedShardLoop {
     private final BatchSubmitter submissions;
     private final ShardOutbox outbox;
     private final ShardInputObserver observer;
+    private final HostileParticipant hostile;
 
     // The remaining work of the current iteration. The thread can pause between any two steps.
     private final ArrayDeque<Object> arrivals = new ArrayDeque<>();
@@ -66,6 +67,7 @@ final class SimulatedShardLoop {
         this.submissions = new BatchSubmitter(replica, batches, thread);
         this.outbox = new ShardOutbox(replica, thread, this::onStepDownRequested);
         this.observer = new ShardInputObserver(replica);
+        this.hostile = new HostileParticipant(replica);
     }
 
     void offer(Input input) {
@@ -291,9 +293,10 @@ final class SimulatedShardLoop {
     private void feed(Input input) {
         observer.before(input);
         model.coverage.before(replica.core, input, node.clockNanos());
-        List<Effect> effects = replica.core.on(input, node.clockNanos());
+        List<Effect> effects = replica.core.on(hostile.authenticated(input), node.clockNanos());
         model.coverage.after(effects);
         observer.after(input, effects);
+        hostile.maybeAttack(node.clockNanos());
         hasReceivedMessages |= hasLost && input instanceof Input.NoticeReceived;
         if (model.isTraced() && !(input instanceof Input.SessionRenewed) && !(input instanceof Input.Tick)) {
             boolean isRelevant = !(input instanceof Input.Applied) || replica.core.isReady();

@@ -31,6 +31,8 @@ final class Violation extends RuntimeException {
         OWNER,
         /** A transaction commits branches of one resource from two participants only if both allow that. */
         ONE_INSTANCE,
+        /** A service cannot affect a transaction in which it has no part. */
+        STRANGER,
         /** No assertion in a core fails. */
         CORE;
 

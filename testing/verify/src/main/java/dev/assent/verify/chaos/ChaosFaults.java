@@ -246,9 +246,12 @@ final class ChaosFaults {
         }
         return new Active(
                 List.of(one + " to " + ledgers.get(1), one, "all ledgers").get(extent), () -> {
-                    nodes.heal().run();
-                    deployment.leader();
-                    outages.forEach(Outage::close);
+                    try {
+                        nodes.heal().run();
+                        deployment.leader();
+                    } finally {
+                        outages.forEach(Outage::close);
+                    }
                 });
     }
 

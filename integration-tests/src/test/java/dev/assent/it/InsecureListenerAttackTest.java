@@ -1,6 +1,7 @@
 package dev.assent.it;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Test;
 import java.net.SocketException;
 import java.net.Socket;
@@ -32,7 +33,8 @@ private static final int END_HEADERS = 4;
     }
 
     @Test
-    void raftPortClosesConnectionsThatReadNothing() throws Exception {
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+void raftPortClosesConnectionsThatReadNothing() throws Exception {
         assertAllCommitDuring(() -> assertClosedWithin(2_000_000, "/no/such", true));
     }
 

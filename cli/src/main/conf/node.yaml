@@ -48,7 +48,7 @@ node:
   # Relative to this file.
   data-directory: data/node-1
   # How long a stop or a leadership transfer waits for open transactions.
-  # drain-timeout: 20s
+  drain-timeout: 20s
 
 log:
   # text, or json for one object per line.

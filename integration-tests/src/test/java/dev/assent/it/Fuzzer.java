@@ -1,5 +1,8 @@
 package dev.assent.it;
 
+import dev.assent.api.ClusterId;
+import dev.assent.api.TransactionId;
+import dev.assent.protocol.rpc.JoinKey;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -124,6 +127,8 @@ final class Fuzzer {
                 .setRequest(random.nextInt(1_000))
                 .setMillis(1_000)
                 .setCode(1 + random.nextInt(3));
+JoinKey key = new JoinKey(session.lease.getKeyLow(), session.lease.getKeyHigh());
+frame.setToken(key.tokenOf(new TransactionId(ClusterId.parse(session.cluster), 0, frame.getTerm(), frame.getSeq())));
         for (int i = random.nextInt(3); i > 0; i--) {
             mutate(frame, pick(Frame.getDescriptor().getFields()), 0);
         }

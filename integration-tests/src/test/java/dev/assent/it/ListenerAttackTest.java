@@ -137,10 +137,11 @@ class ListenerAttackTest {
         assertAllCommitDuring(() -> {
             for (int port : List.of(node.clientPort, node.raftPort)) {
                 long startNanos = System.nanoTime();
-                int answered = 0;
-                for (int i = 0; i < 1_000; i++) {
-                    answered += isAnswered(connect(100, port, hello)) ? 1 : 0;
-                }
+                closeSockets();
+for (int i = 0; i < 1_000; i++) {
+connect(100, port, hello);
+}
+int answered = (int) sockets.stream().filter(ListenerAttackTest::isAnswered).count();
                 double seconds = (System.nanoTime() - startNanos) / 1e9 + ConnectionAdmission.BURST_SECONDS;
                 assertThat(answered).isBetween(1, 1 + (int) (seconds * ConnectionAdmission.RATE_PER_ADDRESS));
             }

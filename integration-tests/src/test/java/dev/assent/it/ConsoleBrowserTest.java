@@ -2,13 +2,11 @@ package dev.assent.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.util.concurrent.Futures;
 import dev.assent.api.TransactionId;
 import dev.assent.cli.console.Console;
 import dev.assent.coordinator.admin.client.AdminChannels;
+import dev.assent.coordinator.config.SessionSettings;
 import dev.assent.coordinator.config.TransactionSettings;
-import dev.assent.proto.v1.BeginRequest;
-import dev.assent.proto.v1.CoordinatorServiceGrpc;
 import dev.assent.sdk.Assent;
 import dev.assent.sdk.ReturnAfter;
 import dev.assent.sdk.TransactionOptions;
@@ -18,7 +16,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -109,16 +106,18 @@ class ConsoleBrowserTest {
         Duration hour = Duration.ofHours(1);
         TransactionSettings roomy = new TransactionSettings(hour, hour, TIMEOUT, TIMEOUT, 250_000);
         try (LocalCluster cluster = LocalCluster.start(
-                        directory, 1, 1, config -> config.with(roomy).withDrainTimeout(Duration.ZERO));
+                        directory,
+                        1,
+                        1,
+                        config -> config.with(roomy)
+                                .with(new SessionSettings(hour, hour))
+                                .withDrainTimeout(Duration.ZERO));
                 AdminChannels channels = new AdminChannels(TIMEOUT);
                 Console console = Console.startWithoutTls(0, List.of(cluster.address(0)))) {
-            var stub = CoordinatorServiceGrpc.newFutureStub(channels.channel(cluster.address(0)));
-            for (int batch = 0; batch < 1_000; batch++) {
-                Futures.allAsList(Stream.generate(() -> stub.begin(BeginRequest.getDefaultInstance()))
-                                .limit(100)
-                                .toList())
-                        .get();
-            }
+            TransactionHoarder hoarder = new TransactionHoarder(channels.channel(cluster.address(0)));
+            hoarder.hoard(98_900, 1, "hoard");
+            hoarder.hoard(1_100, 1, "other");
+            Await.that("all transactions are open", TIMEOUT, () -> hoarder.held() == 100_000);
 
             browser.open(console.url());
             browser.awaitText("100,000");
@@ -129,13 +128,13 @@ class ConsoleBrowserTest {
             System.out.println("The list loaded in "
                     + browser.evaluate("performance.getEntriesByType('navigation')[0].responseEnd") + " ms.");
 
-            browser.open(console.url() + "transactions?state=ACTIVE");
+            browser.open(console.url() + "transactions?resource=other");
             browser.click("Roll back all…");
-            browser.awaitText("Roll back 10,000 transactions?");
+            browser.awaitText("Roll back 1,100 transactions?");
             browser.type("a load test" + Browser.ENTER);
-            browser.awaitText("Done for 10,000 transactions.");
-            browser.click("See the current state");
-            browser.awaitText("90,000 transactions");
+            browser.awaitText("Done for 1,100 transactions.");
+            browser.open(console.url() + "transactions?state=ACTIVE");
+            browser.awaitText("98,900 transactions");
         }
     }
 }

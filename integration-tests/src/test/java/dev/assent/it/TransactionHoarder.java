@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** A participant that opens transactions, enlists the maximum number of branches in each, and never ends any. */
+/** A participant that opens transactions, enlists branches in each, and never ends any. */
 final class TransactionHoarder implements ClientResponseObserver<InstanceMessage, NodeMessage> {
     private static final String INSTANCE = "hoarder00001";
     private static final int BLOCK = 1_024;
@@ -29,6 +29,7 @@ final class TransactionHoarder implements ClientResponseObserver<InstanceMessage
     private final AtomicInteger held = new AtomicInteger();
     private final AtomicInteger refused = new AtomicInteger();
     private final AtomicBoolean sawOverload = new AtomicBoolean();
+    private int branch;
     private volatile @Nullable ClientCallStreamObserver<InstanceMessage> call;
 
     TransactionHoarder(Channel node) {
@@ -38,30 +39,39 @@ final class TransactionHoarder implements ClientResponseObserver<InstanceMessage
                         .setOldestVersion(1)
                         .setNewestVersion(1)
                         .setInstance(INSTANCE)
-                        .addResources("hoard")));
+                        .addResources("hoard")
+                        .addResources("other")));
     }
 
-    /** Tries to open the given number of transactions. */
+    /** Tries to open the given number of transactions, each with the maximum number of branches. */
     void hoard(int transactions) throws InterruptedException {
-        int branch = 0;
+        hoard(transactions, CallCounts.MAX_BRANCHES, "hoard");
+    }
+
+    /** @param resource "hoard" or "other" */
+    void hoard(int transactions, int branches, String resource) throws InterruptedException {
         for (int first = 0; first < transactions; first += BLOCK) {
             send(InstanceMessage.newBuilder().addFrames(Frame.newBuilder().setKind(Frame.Kind.BLOCK_WANTED)));
             Frame lease = leases.poll(30, TimeUnit.SECONDS);
             if (lease == null) {
                 throw new IllegalStateException("No ID range was leased.");
             }
-            for (int i = 0; i < Math.min(BLOCK, transactions - first); i++) {
-                InstanceMessage.Builder message = InstanceMessage.newBuilder();
-                for (int n = 0; n < CallCounts.MAX_BRANCHES; n++) {
+            InstanceMessage.Builder message = InstanceMessage.newBuilder();
+            int count = Math.min(BLOCK, transactions - first);
+            for (int i = 0; i < count; i++) {
+                for (int n = 0; n < branches; n++) {
                     message.addFrames(Frame.newBuilder()
                             .setKind(Frame.Kind.ENLIST)
                             .setShard(lease.getShard())
                             .setTerm(lease.getTerm())
                             .setSeq(lease.getSeq() * BLOCK + i)
-                            .setBranch("hoard." + INSTANCE + "." + branch++)
+                            .setBranch(resource + "." + INSTANCE + "." + branch++)
                             .setMillis(TIMEOUT_MILLIS));
                 }
-                send(message);
+                if (message.getFramesCount() >= CallCounts.MAX_BRANCHES || i == count - 1) {
+                    send(message);
+                    message.clear();
+                }
             }
         }
     }

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Creates the error for a command that could not reach any node. */
-final class UnreachableError {
+public final class UnreachableError {
     private UnreachableError() {}
 
     static CommandFailedException forNodes(Collection<String> addresses) {
@@ -28,7 +28,7 @@ final class UnreachableError {
      *
      * @param failures the error text of each address
      */
-    static CommandFailedException explained(Map<String, String> failures, Optional<TlsMaterial> certificate) {
+    public static CommandFailedException explained(Map<String, String> failures, Optional<TlsMaterial> certificate) {
         for (Map.Entry<String, String> failure : failures.entrySet()) {
             String what = "Could not use the node at " + failure.getKey() + ".";
             Optional<Problem> problem = failure.getValue().contains(" is denied: ")

@@ -2,9 +2,9 @@ package dev.assent.cli.console;
 
 import dev.assent.cli.CommandFailedException;
 import dev.assent.cli.ExitCode;
-import dev.assent.cli.admin.ActionPlan;
-import dev.assent.cli.admin.FilterOptions;
-import dev.assent.cli.admin.TxAction;
+import dev.assent.cli.tx.ActionPlan;
+import dev.assent.cli.tx.FilterOptions;
+import dev.assent.cli.tx.TxAction;
 import dev.assent.coordinator.util.Problem;
 import dev.assent.proto.v1.TransactionView;
 import dev.assent.protocol.rpc.Request;

@@ -4,11 +4,11 @@ import static dev.assent.cli.console.Model.count;
 import static dev.assent.cli.console.Model.number;
 
 import dev.assent.cli.CommandFailedException;
-import dev.assent.cli.admin.TransactionFormatter;
-import dev.assent.cli.admin.TransactionList;
-import dev.assent.cli.admin.TxAction;
 import dev.assent.cli.console.ClusterWatcher.Interval;
 import dev.assent.cli.console.ClusterWatcher.Sample;
+import dev.assent.cli.tx.TransactionFormatter;
+import dev.assent.cli.tx.TransactionList;
+import dev.assent.cli.tx.TxAction;
 import dev.assent.coordinator.admin.NodeStatus;
 import dev.assent.coordinator.admin.ShardMember;
 import dev.assent.coordinator.admin.client.ClusterSurvey;

@@ -1,7 +1,7 @@
 package dev.assent.cli.console;
 
 import dev.assent.cli.CommandFailedException;
-import dev.assent.cli.admin.TransactionClient;
+import dev.assent.cli.tx.TransactionClient;
 import dev.assent.coordinator.admin.client.AdminChannels;
 import dev.assent.coordinator.admin.client.ClusterSurvey;
 import dev.assent.coordinator.admin.client.ClusterSurvey.NodeResponse;

@@ -4,11 +4,11 @@ import static dev.assent.cli.console.Model.percent;
 
 import dev.assent.cli.CommandFailedException;
 import dev.assent.cli.ExitCode;
-import dev.assent.cli.admin.FilterOptions;
-import dev.assent.cli.admin.TimelineLayout;
-import dev.assent.cli.admin.TransactionFormatter;
-import dev.assent.cli.admin.TransactionList;
-import dev.assent.cli.admin.TxAction;
+import dev.assent.cli.tx.FilterOptions;
+import dev.assent.cli.tx.TimelineLayout;
+import dev.assent.cli.tx.TransactionFormatter;
+import dev.assent.cli.tx.TransactionList;
+import dev.assent.cli.tx.TxAction;
 import dev.assent.proto.v1.BranchView;
 import dev.assent.proto.v1.TransactionView;
 import dev.assent.protocol.coordinator.TransactionFilter;

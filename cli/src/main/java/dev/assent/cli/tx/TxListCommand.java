@@ -1,9 +1,10 @@
-package dev.assent.cli.admin;
+package dev.assent.cli.tx;
 
 import dev.assent.cli.Command;
 import dev.assent.cli.ExitCode;
 import dev.assent.cli.Json;
 import dev.assent.cli.Table;
+import dev.assent.cli.admin.NodeOptions;
 import dev.assent.coordinator.admin.client.AdminChannels;
 import dev.assent.proto.v1.ListTransactionsRequest;
 import dev.assent.proto.v1.TransactionView;

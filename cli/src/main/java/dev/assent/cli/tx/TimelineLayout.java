@@ -1,4 +1,4 @@
-package dev.assent.cli.admin;
+package dev.assent.cli.tx;
 
 import dev.assent.api.BranchId;
 import dev.assent.proto.v1.TransactionEvent;

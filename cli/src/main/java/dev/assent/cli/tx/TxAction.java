@@ -1,4 +1,4 @@
-package dev.assent.cli.admin;
+package dev.assent.cli.tx;
 
 import dev.assent.cli.CommandFailedException;
 import dev.assent.cli.ExitCode;

@@ -1,4 +1,4 @@
-package dev.assent.cli.admin;
+package dev.assent.cli.tx;
 
 /**
  * The {@code tx abandon} command, which stops waiting for a lost branch, or for a Confirm or Cancel that keeps failing.

@@ -1,4 +1,4 @@
-package dev.assent.cli.admin;
+package dev.assent.cli.tx;
 
 import dev.assent.coordinator.util.Problem;
 import dev.assent.proto.v1.TransactionView;

@@ -1,4 +1,4 @@
-package dev.assent.cli.admin;
+package dev.assent.cli.tx;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,7 +1,8 @@
-package dev.assent.cli.admin;
+package dev.assent.cli.tx;
 
 import dev.assent.cli.Command;
 import dev.assent.cli.ExitCode;
+import dev.assent.cli.admin.NodeOptions;
 import dev.assent.coordinator.admin.client.AdminChannels;
 import dev.assent.proto.v1.TransactionView;
 import picocli.CommandLine.Mixin;

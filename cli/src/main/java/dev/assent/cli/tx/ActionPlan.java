@@ -1,9 +1,9 @@
-package dev.assent.cli.admin;
+package dev.assent.cli.tx;
 
 import dev.assent.api.BranchId;
 import dev.assent.cli.CommandFailedException;
 import dev.assent.cli.ExitCode;
-import dev.assent.cli.admin.TxAction.Target;
+import dev.assent.cli.tx.TxAction.Target;
 import dev.assent.coordinator.util.Problem;
 import dev.assent.proto.v1.ListTransactionsRequest;
 import dev.assent.proto.v1.TransactionView;

@@ -1,4 +1,4 @@
-package dev.assent.cli.admin;
+package dev.assent.cli.tx;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -1,10 +1,11 @@
-package dev.assent.cli.admin;
+package dev.assent.cli.tx;
 
 import dev.assent.cli.Command;
 import dev.assent.cli.CommandFailedException;
 import dev.assent.cli.ExitCode;
 import dev.assent.cli.Json;
-import dev.assent.cli.admin.TxAction.Target;
+import dev.assent.cli.admin.NodeOptions;
+import dev.assent.cli.tx.TxAction.Target;
 import dev.assent.coordinator.admin.client.AdminChannels;
 import dev.assent.coordinator.util.Problem;
 import dev.assent.proto.v1.BranchView;

@@ -1,9 +1,10 @@
-package dev.assent.cli.admin;
+package dev.assent.cli.tx;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import dev.assent.api.TransactionId;
 import dev.assent.cli.CommandFailedException;
 import dev.assent.cli.ExitCode;
+import dev.assent.cli.admin.UnreachableError;
 import dev.assent.coordinator.admin.AdminErrors;
 import dev.assent.coordinator.admin.client.AdminChannels;
 import dev.assent.coordinator.util.Problem;

@@ -1,4 +1,4 @@
-package dev.assent.cli.admin;
+package dev.assent.cli.tx;
 
 /** The {@code tx settle} command, which records that an operator has repaired a branch's data. */
 @picocli.CommandLine.Command(

@@ -1,4 +1,4 @@
-package dev.assent.cli.admin;
+package dev.assent.cli.tx;
 
 import dev.assent.api.AbortReason;
 import dev.assent.api.ResourceName;

@@ -33,7 +33,7 @@ public final class Table {
             throw new IllegalArgumentException("Expected " + headings.size() + " cells, but got " + cells.length + ".");
         }
         rows.add(Arrays.stream(cells)
-                .map(cell -> String.valueOf(cell).replaceAll("\\p{Cntrl}", "?"))
+                .map(cell -> Terminal.printable(String.valueOf(cell)))
                 .toList());
         return this;
     }

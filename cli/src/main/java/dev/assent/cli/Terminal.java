@@ -38,6 +38,11 @@ public record Terminal(PrintStream out, PrintStream err, boolean isInteractive, 
         return new Terminal(out, err, isInteractive, isInteractive && !noColor);
     }
 
+    /** Replaces control characters, so that text from a service cannot control the operator's terminal. */
+    public static String printable(String text) {
+        return text.replaceAll("\\p{Cc}", "?");
+    }
+
     /** Returns the text in the given style, or unchanged if colors are disabled. */
     public String styled(Style style, String text) {
         return hasColor ? style.code + text + "\u001b[0m" : text;

@@ -123,11 +123,11 @@ public final class TransactionFormatter {
 
     /** Returns all details of the transaction and the actions that an operator must take. */
     static String details(TransactionView view, Terminal terminal) {
-        StringBuilder text = new StringBuilder(printable(summary(view)))
+        StringBuilder text = new StringBuilder(Terminal.printable(summary(view)))
                 .append("\n")
                 .append(terminal.styled(
                         view.getStuck() ? Terminal.Style.BAD : Terminal.Style.STRONG,
-                        printable(view.getExplanation())));
+                        Terminal.printable(view.getExplanation())));
         if (!view.getAdvice().isEmpty()) {
             text.append("\n").append(view.getAdvice());
         }
@@ -153,11 +153,6 @@ public final class TransactionFormatter {
                         + it.branch().getBranch() + " --reason \"…\"")
                 .collect(Collectors.joining());
         return lines.isEmpty() ? "" : "\n\nAfter you have repaired the data, run:" + lines;
-    }
-
-    /** Replaces control characters, so that text from a service cannot control the operator's terminal. */
-    private static String printable(String text) {
-        return text.replaceAll("\\p{Cc}", "?");
     }
 
     private static String timeline(TimelineLayout timeline, Terminal terminal) {

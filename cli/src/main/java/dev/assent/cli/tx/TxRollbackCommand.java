@@ -1,5 +1,6 @@
 package dev.assent.cli.tx;
 
+import dev.assent.cli.Terminal;
 import dev.assent.coordinator.util.Problem;
 import dev.assent.proto.v1.BranchView;
 import dev.assent.proto.v1.TransactionView;
@@ -54,7 +55,7 @@ final class TxRollbackCommand extends TxActionCommand {
             default ->
                 new Problem(
                         "Cannot roll back transaction " + xid + ": it is " + view.getState() + ".",
-                        view.getExplanation(),
+                        Terminal.printable(view.getExplanation()),
                         "Run ./assent tx show " + xid);
         };
     }

@@ -151,7 +151,9 @@ final class AccessGate {
 
     /** Passes the notice to the {@link NoticeHandler} if the instance may send it. Otherwise answers or drops it. */
     void on(InstanceId from, Notice notice) {
-        if (context.instances().callerOf(from).identity().isAnonymous() || admits(from, notice)) {
+        // An instance is also anonymous once its session has ended, and its last message can arrive after that.
+        boolean isAnonymous = context.instances().callerOf(from).identity().isAnonymous();
+        if (isAnonymous ? shard.secret().isNone() : admits(from, notice)) {
             new NoticeHandler(shard, leader).on(from, notice, context, out);
         }
     }
@@ -183,7 +185,7 @@ final class AccessGate {
      * because the sender chose it. Also keeps the message from closing a number that its owner has yet to use.
      */
     private boolean admits(InstanceId from, TransactionId xid, BranchId branch, Optional<Effect> ifUnopened) {
-        if (!context.instances().serves(from, branch.resource())) {
+        if (!context.instances().serves(from, branch.resource()) || namesOutsider(from, branch)) {
             return false;
         } else if (!isMisrouted(xid)
                 && isUnopened(xid)
@@ -192,6 +194,14 @@ final class AccessGate {
             return false;
         }
         return true;
+    }
+
+    /** Returns whether the ID names an instance of another service, which would receive the branch's commands and costs. */
+    private boolean namesOutsider(InstanceId from, BranchId branch) {
+        InstanceId named = branch.instance();
+        return !named.equals(from)
+                && !context.instances().isLost(named)
+                && !context.instances().serves(named, branch.resource());
     }
 
     /** Returns whether the report of a failing Cancel would add a branch that never showed the token. */
@@ -210,6 +220,9 @@ final class AccessGate {
         TransactionId xid = enlist.xid();
         if (isMisrouted(xid) || xid.term() != leader.term()) {
             return true;
+        } else if (namesOutsider(from, enlist.branch())) {
+            out.add(refuse(from, xid, enlist.branch(), Command.Refusal.NOT_YOURS));
+            return false;
         } else if (enlist.token() != tokenOf(xid)) {
             out.add(refuse(from, xid, enlist.branch(), Command.Refusal.DENIED));
             return false;

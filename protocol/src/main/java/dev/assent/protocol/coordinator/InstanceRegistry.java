@@ -3,6 +3,7 @@ package dev.assent.protocol.coordinator;
 import dev.assent.api.InstanceId;
 import dev.assent.api.ResourceName;
 import dev.assent.protocol.access.Caller;
+import dev.assent.protocol.access.Identity;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,9 @@ import java.util.Optional;
  * connected instances.
  */
 final class InstanceRegistry {
+    /** The instances without a stream that one identity may have. Each slows every later connection until its lease ends. */
+    static final int MAX_DISCONNECTED = 1_024;
+
     private record Instance(
             Caller caller,
             String name,
@@ -44,7 +48,8 @@ final class InstanceRegistry {
     }
 
     /**
-     * Registers a session. Returns the previous instance of the same name if it was considered alive; it is now lost.
+     * Registers a session. Returns the instance that it replaces, which is now lost: a live one of the same name, or the
+     * identity's oldest without a stream if there are too many.
      */
     Optional<InstanceId> opened(Input.SessionOpened session, long nowNanos) {
         Optional<InstanceId> earlier = known.entrySet().stream()
@@ -54,7 +59,8 @@ final class InstanceRegistry {
                 .filter(e ->
                         e.getValue().caller().identity().equals(session.caller().identity()))
                 .map(Map.Entry::getKey)
-                .findFirst();
+                .findFirst()
+                .or(() -> surplusOf(session));
         earlier.ifPresent(this::markLost);
         known.put(
                 session.instance(),
@@ -68,6 +74,19 @@ final class InstanceRegistry {
                         nowNanos + sessionLeaseNanos));
         servers.clear();
         return earlier;
+    }
+
+    private Optional<InstanceId> surplusOf(Input.SessionOpened session) {
+        Identity identity = session.caller().identity();
+        if (known.size() < MAX_DISCONNECTED || identity.isAnonymous() || known.containsKey(session.instance())) {
+            return Optional.empty();
+        }
+        List<InstanceId> disconnected = known.entrySet().stream()
+                .filter(e -> !e.getValue().isConnected()
+                        && e.getValue().caller().identity().equals(identity))
+                .map(Map.Entry::getKey)
+                .toList();
+        return disconnected.size() < MAX_DISCONNECTED ? Optional.empty() : Optional.of(disconnected.get(0));
     }
 
     void renewed(InstanceId instance, long nowNanos) {

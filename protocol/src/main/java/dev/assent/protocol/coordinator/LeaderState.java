@@ -296,7 +296,7 @@ final class LeaderState {
     boolean exceedsQuota(Caller caller) {
         return exceedsMemoryQuota(caller)
                 || (!caller.identity().isAnonymous()
-                        && 2L * transactions.memory().transactionsOf(caller.identity()) >= settings.maxTransactions());
+                        && 2L * transactions.memory().transactionsOf(caller) >= settings.maxTransactions());
     }
 
     private boolean exceedsMemoryQuota(Caller caller) {

@@ -3,6 +3,7 @@ package dev.assent.protocol.coordinator;
 import dev.assent.api.BranchId;
 import dev.assent.api.InstanceId;
 import dev.assent.api.ResourceName;
+import dev.assent.api.TransactionId;
 import dev.assent.protocol.access.Caller;
 import dev.assent.protocol.access.Identity;
 import java.util.LinkedHashMap;
@@ -10,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,17 +31,24 @@ final class MemoryAccounting {
 
     private long bytes;
     private final Map<InstanceId, Long> byInstance = new LinkedHashMap<>();
+    /** The sender chooses a branch's ID, so the ID alone is not unique. */
+    private record TccBranch(TransactionId xid, BranchId id) {}
+
     /** The instance charged for each TCC branch, whose ID names no instance. */
-    private final Map<BranchId, InstanceId> tccOwners = new LinkedHashMap<>();
+    private final Map<TccBranch, InstanceId> tccOwners = new LinkedHashMap<>();
 
     private final Map<Identity, Integer> transactionsByIdentity = new LinkedHashMap<>();
     private final Map<ResourceName, Integer> branchesByResource = new LinkedHashMap<>();
+
+    /** The number of transactions without a known owner that wait for each resource. */
+    private final Map<ResourceName, Integer> ownerlessByResource = new LinkedHashMap<>();
 
     MemoryAccounting copy() {
         MemoryAccounting copy = new MemoryAccounting();
         copy.bytes = bytes;
         copy.transactionsByIdentity.putAll(transactionsByIdentity);
         copy.branchesByResource.putAll(branchesByResource);
+        copy.ownerlessByResource.putAll(ownerlessByResource);
         copy.byInstance.putAll(byInstance);
         copy.tccOwners.putAll(tccOwners);
         return copy;
@@ -57,20 +66,42 @@ final class MemoryAccounting {
 
     /** Returns the bytes of the caller's transactions and of the branches of its resources. */
     long bytesOf(Caller caller) {
-        long sum = TRANSACTION_BYTES * transactionsOf(caller.identity());
+        long sum = TRANSACTION_BYTES * transactionsOf(caller);
         for (ResourceName resource : caller.resources()) {
             sum += BRANCH_BYTES * branchesByResource.getOrDefault(resource, 0);
         }
         return sum;
     }
 
-    int transactionsOf(Identity owner) {
-        return transactionsByIdentity.getOrDefault(owner, 0);
+    /** Returns the number of the caller's transactions, and of the ownerless ones that wait for its resources. */
+    int transactionsOf(Caller caller) {
+        int sum = transactionsByIdentity.getOrDefault(caller.identity(), 0);
+        if (!ownerlessByResource.isEmpty()) {
+            for (ResourceName resource : caller.resources()) {
+                sum += ownerlessByResource.getOrDefault(resource, 0);
+            }
+        }
+        return sum;
     }
 
     /** Counts a transaction of the identity in or out. */
     void count(Identity owner, int change) {
         transactionsByIdentity.merge(owner, change, MemoryAccounting::sumOrNone);
+    }
+
+    /**
+     * Counts a transaction without a known owner in or out. The log names no owners, so a service that never
+     * acknowledges would otherwise get a new quota from each leader, until the shard is full.
+     */
+    void countOwnerless(Transaction tx, int change) {
+        Stream<BranchId> awaited = tx instanceof ThreePhaseTransaction.PreCommitting undecided
+                ? undecided.acceptors().stream()
+                : ShardInspector.phaseTwoBranches(tx).stream()
+                        .filter(branch -> !branch.isAcknowledged())
+                        .map(PhaseTwoBranch::id);
+        awaited.map(BranchId::resource)
+                .distinct()
+                .forEach(resource -> ownerlessByResource.merge(resource, change, MemoryAccounting::sumOrNone));
     }
 
     private static @Nullable Integer sumOrNone(Integer had, Integer plus) {
@@ -85,7 +116,7 @@ final class MemoryAccounting {
     void remove(Optional<InstanceId> owner, Transaction transaction) {
         charge(owner.orElse(null), -TRANSACTION_BYTES);
         for (int i = 0; i < transaction.branchCount(); i++) {
-            removeBranch(transaction.branch(i));
+            removeBranch(transaction.xid(), transaction.branch(i));
         }
     }
 
@@ -100,7 +131,7 @@ final class MemoryAccounting {
             }
             for (int i = 0; i < before.branchCount(); i++) {
                 if (!left.contains(before.branch(i))) {
-                    removeBranch(before.branch(i));
+                    removeBranch(before.xid(), before.branch(i));
                 }
             }
         }
@@ -110,15 +141,15 @@ final class MemoryAccounting {
         for (int i = from; i < transaction.branchCount(); i++) {
             InstanceId owner = transaction.owner(i);
             if (transaction.branch(i).isTcc()) {
-                tccOwners.put(transaction.branch(i), owner);
+                tccOwners.put(new TccBranch(transaction.xid(), transaction.branch(i)), owner);
             }
             charge(owner, BRANCH_BYTES);
             branchesByResource.merge(transaction.branch(i).resource(), 1, MemoryAccounting::sumOrNone);
         }
     }
 
-    private void removeBranch(BranchId branch) {
-        InstanceId owner = branch.isTcc() ? tccOwners.remove(branch) : branch.instance();
+    private void removeBranch(TransactionId xid, BranchId branch) {
+        InstanceId owner = branch.isTcc() ? tccOwners.remove(new TccBranch(xid, branch)) : branch.instance();
         charge(owner, -BRANCH_BYTES);
         branchesByResource.merge(branch.resource(), -1, MemoryAccounting::sumOrNone);
     }

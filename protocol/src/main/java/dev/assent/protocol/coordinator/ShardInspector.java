@@ -106,7 +106,7 @@ final class ShardInspector {
                 context.history().outcomes());
     }
 
-    private static List<PhaseTwoBranch> phaseTwoBranches(Transaction tx) {
+    static List<PhaseTwoBranch> phaseTwoBranches(Transaction tx) {
         if (tx instanceof Transaction.Committing committing) {
             return committing.branches();
         } else if (tx instanceof Transaction.Aborting aborting) {

@@ -4,6 +4,7 @@ import dev.assent.api.BranchId;
 import dev.assent.api.ResourceName;
 import dev.assent.api.TransactionId;
 import dev.assent.protocol.AbortCause;
+import dev.assent.protocol.CallCounts;
 import dev.assent.protocol.Vote;
 import dev.assent.protocol.coordinator.PhaseTwoBranch.Progress;
 import dev.assent.protocol.coordinator.TransactionView.BranchView;
@@ -258,7 +259,10 @@ public final class Timeline {
         Lane lane = find(branch);
         if (lane == null) {
             lane = new Lane(branch);
-            lanes.add(lane);
+            // An aborted transaction can return to memory any number of times, each time for other branches.
+            if (lanes.size() < CallCounts.MAX_BRANCHES) {
+                lanes.add(lane);
+            }
         }
         return lane;
     }

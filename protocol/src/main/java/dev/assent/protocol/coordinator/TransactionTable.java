@@ -113,7 +113,7 @@ final class TransactionTable {
             @Nullable Timeline timeline,
             long nowNanos) {
         Entry entry = new Entry(owner, identity, transaction, timeline);
-        identity.ifPresent(it -> memory.count(it, 1));
+        count(entry, 1);
         entries.put(transaction.xid(), entry);
         memory.add(owner, transaction);
         arm(entry, nowNanos);
@@ -122,6 +122,10 @@ final class TransactionTable {
     /** Replaces a transaction's state. */
     void change(Entry entry, Transaction next, long nowNanos) {
         memory.change(entry.transaction, next);
+        if (entry.identity.isEmpty()) {
+            memory.countOwnerless(next, 1);
+            memory.countOwnerless(entry.transaction, -1);
+        }
         entry.transaction = next;
         arm(entry, nowNanos);
     }
@@ -130,7 +134,15 @@ final class TransactionTable {
         Entry gone = entries.remove(xid);
         if (gone != null) {
             memory.remove(gone.owner, gone.transaction);
-            gone.identity.ifPresent(it -> memory.count(it, -1));
+            count(gone, -1);
+        }
+    }
+
+    private void count(Entry entry, int change) {
+        if (entry.identity.isPresent()) {
+            memory.count(entry.identity.get(), change);
+        } else {
+            memory.countOwnerless(entry.transaction, change);
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -39,6 +40,9 @@ public final class WaitGraph {
 
     /** The maximum number of entries in the reports of one identity. Further reports are dropped. */
     static final int MAX_ENTRIES_PER_IDENTITY = 20_000;
+
+    /** Bounds the work that invented cycles cause. The identity's other cycles are found once these are resolved. */
+    static final int MAX_SUSPECTS_PER_IDENTITY = 64;
 
     private static final int CONFIRMATIONS = 2;
 
@@ -69,7 +73,7 @@ public final class WaitGraph {
     }
 
     /** A strongly connected component that waits for the reports of a round. */
-    private record Suspect(List<Edge> edges, int confirmations, long round, long requestedNanos) {}
+    private record Suspect(String identity, List<Edge> edges, int confirmations, long round, long requestedNanos) {}
 
     /**
      * Creates an empty graph.
@@ -151,8 +155,14 @@ public final class WaitGraph {
     }
 
     private void suspect(List<Edge> edges, int confirmations, long nowNanos, List<Send> sends) {
+        // Each reporter of a cycle has a part in it, so the cycle may count against any of them.
+        String identity =
+                Objects.requireNonNull(reports.get(edges.get(0).source())).identity();
+        if (suspects.stream().filter(it -> it.identity().equals(identity)).count() >= MAX_SUSPECTS_PER_IDENTITY) {
+            return;
+        }
         long round = ++lastRound;
-        suspects.add(new Suspect(edges, confirmations, round, nowNanos));
+        suspects.add(new Suspect(identity, edges, confirmations, round, nowNanos));
         edges.stream()
                 .map(Edge::source)
                 .distinct()

@@ -113,7 +113,9 @@ public record CallReport(CallCounts callCounts, Optional<String> rollbackOnlyRea
         Optional<String> rollbackOnlyReason =
                 parts[3].isEmpty() ? Optional.empty() : Optional.of(unescape(parts[3].substring(1)));
         // A reason code that only a later release knows still prevents the commit.
+        // So does OPERATOR, which no service may give: the coordinator would deny the caller's rollback.
         AbortReason abortReason = Arrays.stream(AbortReason.values())
+                .filter(known -> known != AbortReason.OPERATOR)
                 .filter(known -> parts.length > 4 && known.name().equals(parts[4]))
                 .findFirst()
                 .orElse(AbortReason.CALL_FAILED);

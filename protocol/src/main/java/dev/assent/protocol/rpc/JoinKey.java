@@ -45,7 +45,8 @@ public record JoinKey(long low, long high) {
         return HexFormat.fromHexDigitsToLong(token);
     }
 
-    private boolean isNone() {
+    /** Returns whether this is the key of a node without TLS. */
+    public boolean isNone() {
         return low == 0 && high == 0;
     }
 

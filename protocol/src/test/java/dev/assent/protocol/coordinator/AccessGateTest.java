@@ -3,10 +3,13 @@ package dev.assent.protocol.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.assent.api.AbortReason;
+import dev.assent.api.BranchId;
 import dev.assent.api.InstanceId;
 import dev.assent.api.ResourceName;
 import dev.assent.api.TransactionId;
 import dev.assent.protocol.AbortCause;
+import dev.assent.protocol.CallCounts;
+import dev.assent.protocol.Vote;
 import dev.assent.protocol.access.AuditedAction;
 import dev.assent.protocol.access.Caller;
 import dev.assent.protocol.access.Identity;
@@ -29,10 +32,12 @@ class AccessGateTest {
     private static final Caller ANN = new Caller(new Identity("ann"), Role.OPERATOR, List.of());
 
     private final ReplicatedState state = new ReplicatedState();
+    private final TransactionHistory history = new TransactionHistory(1_000, () -> 0, TransactionHistory.Listener.NONE);
     private final ShardCore core = new ShardCore(
             new ShardIdentity(Names.CLUSTER, Names.SHARD, new NodeId("n1"), 1, new JoinKey(1, 2)),
             ShardSettings.DEFAULTS,
-            state);
+            state,
+            history);
 
     @BeforeEach
     void lead() {
@@ -52,9 +57,12 @@ class AccessGateTest {
     private InstanceId connect(String service, int number) {
         InstanceId instance = Names.instance(service + number + "x");
         List<ResourceName> resources = List.of(new ResourceName(service));
-        Caller caller = new Caller(new Identity(service), Role.SERVICE, resources);
-        core.on(new Input.SessionOpened(instance, instance.toString(), resources, List.of(), caller), 0);
+        core.on(new Input.SessionOpened(instance, instance.toString(), resources, List.of(), caller(service)), 0);
         return instance;
+    }
+
+    private static Caller caller(String service) {
+        return new Caller(new Identity(service), Role.SERVICE, List.of(new ResourceName(service)));
     }
 
     private List<Effect> notice(InstanceId from, Notice notice, long nowNanos) {
@@ -98,6 +106,104 @@ class AccessGateTest {
         assertThat(burst).isEqualTo(1_000);
         assertThat(burst + later).isEqualTo(IdRangeLeases.MAX_OPEN_PER_IDENTITY);
         assertThat(leaseAll("b", 40_000_000_000L)).isPositive();
+    }
+
+    private Answer begin(String service, Optional<TransactionId> xid) {
+        Input begin = new Input.RequestReceived(ID, new Request.Begin(xid, 0), "", caller(service), Optional.empty());
+        return ((Effect.Reply) core.on(begin, 0).get(0)).answer();
+    }
+
+    /** A second stream can end the session while the node still decodes a message of the first. */
+    @Test
+    void messageThatArrivesAfterItsSessionEndedHasNoRights() {
+        notice(connect("a", 1), new Notice.IdRangeRequested(), 0);
+        TransactionId unused = Names.xid(TERM, 0);
+        InstanceId gone = connect("b", 1);
+        core.on(new Input.SessionClosed(gone, true), 0);
+
+        notice(gone, new Notice.Voted(unused, Names.branch("b", gone, 1), Vote.YES, 1), 0);
+
+        assertThat(begin("a", Optional.of(unused))).isInstanceOf(Answer.Begun.class);
+        assertThat(reportCommitted(gone, "a", 0)).isEmpty();
+        assertThat(notice(gone, new Notice.IdRangeRequested(), 0)).isEmpty();
+    }
+
+    private void reportCancel(InstanceId from, InstanceId named, int number, BranchReport report) {
+        BranchId branch = Names.branch("b", named, BranchId.FIRST_TCC_NUMBER + number);
+        notice(from, new Notice.Reported(Names.xid(TERM - 1, 0), branch, report), 0);
+    }
+
+    @Test
+    void branchCannotDirectCommandsAtAnotherService() {
+        InstanceId victim = connect("a", 1);
+
+        reportCancel(connect("b", 1), victim, 0, BranchReport.BUSY);
+
+        assertThat(core.on(new Input.Tick(), 3_000_000_000L)).isEmpty();
+    }
+
+    @Test
+    void repeatedTccBranchIdLeavesNoChargeBehind() {
+        BranchId branch = Names.branch("b", Names.Q1, BranchId.FIRST_TCC_NUMBER);
+        List<Transaction.Active> both = IntStream.range(0, 2)
+                .mapToObj(seq ->
+                        new Transaction.Active(Names.xid(TERM, seq), List.of(EnlistedBranch.enlisted(branch)), 0))
+                .toList();
+        MemoryAccounting memory = new MemoryAccounting();
+
+        both.forEach(tx -> memory.add(Optional.empty(), tx));
+        both.forEach(tx -> memory.remove(Optional.empty(), tx));
+
+        assertThat(memory.bytesOf(Names.Q1)).isZero();
+    }
+
+    @Test
+    void inventedCancelsCannotMakeATimelineGrow() {
+        InstanceId liar = connect("b", 1);
+
+        for (int number = 0; number < 2 * CallCounts.MAX_BRANCHES; number++) {
+            reportCancel(liar, liar, number, BranchReport.BUSY);
+            reportCancel(liar, liar, number, BranchReport.DONE);
+        }
+
+        assertThat(history.all())
+                .singleElement()
+                .extracting(Timeline::branchCount)
+                .isEqualTo(CallCounts.MAX_BRANCHES);
+    }
+
+    @Test
+    void unacknowledgedCommitsStillCountAfterALeaderChange() {
+        BranchId silent = Names.branch("b", connect("b", 1), 1);
+        BranchId honest = Names.branch("a", connect("a", 1), 1);
+        List<TransactionId> xids = IntStream.range(0, ShardSettings.DEFAULTS.maxTransactions() / 2)
+                .mapToObj(seq -> Names.xid(TERM, seq))
+                .toList();
+        xids.forEach(xid -> state.apply(TERM, new LogRecord.CommitDecided(xid, List.of(honest, silent), 0)));
+        LogRecord started =
+                ((Effect.Append) core.on(new Input.LeadershipWon(), 0).get(0)).record();
+        core.on(new Input.Applied(TERM + 1, started, state.apply(TERM + 1, started)), 0);
+        xids.forEach(xid -> notice(honest.instance(), new Notice.Reported(xid, honest, BranchReport.DONE), 0));
+
+        assertThat(begin("b", Optional.empty())).isInstanceOf(Answer.Refused.class);
+        assertThat(begin("a", Optional.empty())).isInstanceOf(Answer.Begun.class);
+
+        xids.forEach(xid -> notice(silent.instance(), new Notice.Reported(xid, silent, BranchReport.DONE), 0));
+        assertThat(begin("b", Optional.empty())).isInstanceOf(Answer.Begun.class);
+    }
+
+    @Test
+    void brokenStreamsOfOneIdentityAreNotAllRemembered() {
+        core.on(new Input.SessionClosed(connect("a", 1), false), 0);
+
+        for (int number = 0; number < InstanceRegistry.MAX_DISCONNECTED + 10; number++) {
+            core.on(new Input.SessionClosed(connect("b", number), false), 0);
+        }
+
+        assertThat(core.canonical().lines().filter(line -> line.startsWith("  instance ")))
+                .anyMatch(line -> line.startsWith("  instance a1x"))
+                .size()
+                .isEqualTo(InstanceRegistry.MAX_DISCONNECTED + 1);
     }
 
     private List<Effect> audited(Request request) {

@@ -13,8 +13,10 @@ import dev.assent.protocol.deadlock.DeadlockMessage.Victim;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Scripted cases of {@link WaitGraph}. The simulator covers outdated and reordered reports. */
@@ -65,6 +67,24 @@ class WaitGraphTest {
                 A, 0, IntStream.range(1, 200).mapToObj(tx -> blocked(A, tx)).toList(), all);
 
         assertThat(report.waits()).hasSize(199).allMatch(it -> it.blocker().equals("0"));
+    }
+
+    @Test
+    void inventedCyclesCauseBoundedWorkAndHideNoOthers() {
+        List<WaitReport.Branch> branches = IntStream.range(0, 400)
+                .boxed()
+                .flatMap(tx -> Stream.of(blocked(A, tx), holder(A, tx)))
+                .toList();
+        InstanceId liar = new InstanceId("liar00000000");
+        graph.report("liar", liar, new WaitReport(Optional.of(A), 0, branches, List.of(), List.of()), 0);
+        List<WaitReport.Branch> cycle = List.of(blocked(B, 500), holder(B, 500));
+        graph.report("other", PROCESS, new WaitReport(Optional.of(B), 0, cycle, List.of(), List.of()), 0);
+
+        assertThat(graph.detect(0))
+                .extracting(WaitGraph.Send::to)
+                .contains(PROCESS)
+                .size()
+                .isEqualTo(WaitGraph.MAX_SUSPECTS_PER_IDENTITY + 1);
     }
 
     @Test

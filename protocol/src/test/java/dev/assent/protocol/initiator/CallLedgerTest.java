@@ -3,6 +3,7 @@ package dev.assent.protocol.initiator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.assent.api.AbortReason;
 import dev.assent.api.BranchId;
 import dev.assent.api.InstanceId;
 import dev.assent.api.ResourceName;
@@ -36,6 +37,15 @@ class CallLedgerTest {
                                 new BranchCalls(branch(3), 1)),
                         true));
         assertThat(ledger.report()).isEqualTo(new CallReport(ledger.callCounts(), Optional.empty()));
+    }
+
+    /** The coordinator would deny a rollback with that reason, and the branches would keep their locks. */
+    @Test
+    void calleeCannotClaimThatAnOperatorRolledBack() {
+        ledger.opened(1, "stock");
+        ledger.succeeded(1, CallReport.parse("1;c;;!ann: why;OPERATOR"));
+
+        assertThat(ledger.rollbackOnlyReason().map(RollbackReason::abortReason)).contains(AbortReason.CALL_FAILED);
     }
 
     @Test

@@ -194,6 +194,9 @@ public interface GlobalTransaction extends AutoCloseable {
      * of
      * undone work.
      *
+     * <p>The JPA and MyBatis sessions of an enclosing Spring transaction are flushed before and after the work. Local
+     * writes inside an enclosing JPA transaction cannot be undone, because its entities would keep the changes.
+     *
      * <p>Attempts can be nested. A local transaction that the application rolls back inside an attempt does not prevent
      * the commit. {@link #afterCommit} callbacks from a failed attempt never run. {@link #setRollbackOnly} is not
      * undone.

@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
@@ -18,6 +21,7 @@ import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
@@ -26,9 +30,20 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Checks the annotations of all beans at startup, and registers the TCC operations. Creates annotated lazy singletons,
- * because recovery needs their Confirm and Cancel before any request does.
+ * because recovery needs their Confirm and Cancel before any request does. Warns about work that
+ * would bypass a transaction.
  */
 final class AnnotatedBeanRegistrar implements SmartInitializingSingleton {
+    private static final Logger LOG = LoggerFactory.getLogger(AnnotatedBeanRegistrar.class);
+    private static final String NOT_COVERED = "not covered";
+    private static final List<String> OTHER_STORES = List.of(
+            TransactionManager.class.getName(),
+            "io.r2dbc.spi.ConnectionFactory",
+            "com.mongodb.client.MongoClient",
+            "com.mongodb.reactivestreams.client.MongoClient",
+            "jakarta.jms.ConnectionFactory",
+            "org.springframework.amqp.core.AmqpTemplate",
+            "org.springframework.kafka.core.KafkaOperations");
     private static final Set<Integer> LEAVING_LEVELS = Set.of(
             TransactionDefinition.PROPAGATION_REQUIRES_NEW,
             TransactionDefinition.PROPAGATION_NOT_SUPPORTED,
@@ -67,6 +82,61 @@ final class AnnotatedBeanRegistrar implements SmartInitializingSingleton {
         if (!problems.isEmpty()) {
             throw AssentFactory.invalid(problems);
         }
+        reportOtherStores();
+    }
+
+    private void reportOtherStores() {
+        for (String store : OTHER_STORES) {
+            if (!ClassUtils.isPresent(store, beans.getBeanClassLoader())) {
+                continue;
+            }
+            Class<?> type = ClassUtils.resolveClassName(store, beans.getBeanClassLoader());
+            for (String name : beans.getBeanNamesForType(type, true, false)) {
+                if (!isForDatabase(name)) {
+                    summary.add(NOT_COVERED, name);
+                    LOG.warn(
+                            "This bean takes no part in global transactions, so its work is kept after an abort. Use it"
+                                    + " in a TCC operation or after the commit: bean={}",
+                            name);
+                }
+            }
+        }
+    }
+
+    private boolean isForDatabase(String name) {
+        // A bean method may declare only an interface.
+        return beans.isTypeMatch(name, TransactionManager.class)
+                && TransactionManagerPostProcessor.isForDatabase(
+                        beans.isSingleton(name)
+                                ? AopProxyUtils.ultimateTargetClass(beans.getBean(name))
+                                : beans.getType(name));
+    }
+
+    /** Only warns, because the receiver of such a call may be the bean's own proxy. */
+    private void reportSelfCalls(Class<?> type, List<Method> methods) {
+        List<Method> joining = new ArrayList<>();
+        List<Method> others = new ArrayList<>();
+        for (Method method : methods) {
+            Optional<Propagation> level = advisor.annotationOf(type, method).map(GlobalTransactional::propagation);
+            if (GlobalTransactionAdvisor.isTry(method)) {
+                others.add(method);
+            } else {
+                level.ifPresent(it ->
+                        (it == Propagation.REQUIRED || it == Propagation.MANDATORY ? joining : others).add(method));
+            }
+        }
+        Set<String> calls = new TreeSet<>(FrameworkSupport.findSelfCalls(type, joining));
+        // A caller that has a transaction loses nothing if its callee would only have joined it.
+        calls.removeIf(call -> joining.stream().anyMatch(caller -> call.startsWith(caller.getName() + "(")));
+        calls.addAll(FrameworkSupport.findSelfCalls(type, others));
+        for (String call : calls) {
+            summary.add(NOT_COVERED, type.getSimpleName() + "." + call);
+            LOG.warn(
+                    "A call on the same object ignores Assent's annotations. Move the called method to another bean:"
+                            + " class={} call={}",
+                    type.getName(),
+                    call);
+        }
     }
 
     private void register(String name, Class<?> declared, FrameworkSupport support) {
@@ -78,9 +148,10 @@ final class AnnotatedBeanRegistrar implements SmartInitializingSingleton {
                 && (isMock(bean) || !(beans.isFactoryBean(name) || GlobalTransactionAdvisor.isAnnotated(type)))) {
             return;
         }
-        for (Method method : ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS)) {
-            check(type, method);
-        }
+        List<Method> methods =
+                List.of(ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS));
+        methods.forEach(method -> check(type, method));
+        reportSelfCalls(type, methods);
         if (bean != null && !isAdvised(bean)) {
             problems.add(
                     "Bean '" + name + "' has no Spring proxy that applies its Assent annotations. Put them on a class"

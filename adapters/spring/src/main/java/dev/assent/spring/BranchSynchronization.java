@@ -3,12 +3,8 @@ package dev.assent.spring;
 import dev.assent.api.Outcome;
 import dev.assent.sdk.GlobalTransaction;
 import dev.assent.sdk.spi.FrameworkSupport;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.springframework.transaction.support.ResourceHolderSynchronization;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -34,6 +30,12 @@ final class BranchSynchronization {
      */
     static void deferCallbacks(GlobalTransaction global) {
         defer(remove(it -> !isCleanup(it)), global);
+    }
+
+    /** Moves the thread's synchronizations to the outcome of the local transaction of the current Confirm or Cancel. */
+    static void deferCallbacksOfConfirmOrCancel() {
+        remove(it -> !isCleanup(it))
+                .forEach(each -> FrameworkSupport.afterConfirmOrCancel(outcome -> complete(each, outcome)));
     }
 
     private static void defer(List<TransactionSynchronization> synchronizations, GlobalTransaction global) {

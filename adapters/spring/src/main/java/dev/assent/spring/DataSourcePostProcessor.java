@@ -1,12 +1,20 @@
 package dev.assent.spring;
 
 import dev.assent.sdk.Assent;
+import dev.assent.sdk.GlobalTransaction;
+import dev.assent.sdk.spi.FrameworkSupport;
 import dev.assent.sdk.spi.TransactionObserver;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.sql.SQLException;
+import java.sql.SQLNonTransientException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,14 +24,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.PriorityOrdered;
+import org.springframework.core.ResolvableType;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.jdbc.support.JdbcAccessor;
+import org.springframework.orm.jpa.AbstractEntityManagerFactoryBean;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -42,6 +59,10 @@ final class DataSourcePostProcessor implements BeanPostProcessor, PriorityOrdere
     private static final Logger LOG = LoggerFactory.getLogger(DataSourcePostProcessor.class);
     private static final boolean HAS_SPRING_JDBC = ClassUtils.isPresent(
             "org.springframework.jdbc.datasource.DelegatingDataSource", DataSourcePostProcessor.class.getClassLoader());
+
+    private static final boolean HAS_SPRING_ORM = ClassUtils.isPresent(
+            "org.springframework.orm.jpa.AbstractEntityManagerFactoryBean",
+            DataSourcePostProcessor.class.getClassLoader());
     private static final Pattern ROUTER = Pattern.compile("Routing|Sharding|Dynamic");
 
     private final ConfigurableListableBeanFactory beans;
@@ -49,6 +70,11 @@ final class DataSourcePostProcessor implements BeanPostProcessor, PriorityOrdere
     private final Set<String> seenKeys = ConcurrentHashMap.newKeySet();
     private final Set<String> unrecovered = ConcurrentHashMap.newKeySet();
     private final Set<DataSource> disabled = ConcurrentHashMap.newKeySet();
+
+    /** The data sources that {@link #enlist} has returned. */
+    private final Set<DataSource> handled =
+            Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
+
     private volatile boolean isStarted;
 
     DataSourcePostProcessor(ConfigurableListableBeanFactory beans) {
@@ -63,22 +89,58 @@ final class DataSourcePostProcessor implements BeanPostProcessor, PriorityOrdere
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        return bean instanceof DataSource source ? enlist(name, source) : bean;
+        if (bean instanceof DataSource source) {
+            return enlist(name, source);
+        }
+        DataSource used = HAS_SPRING_JDBC ? SpringProxies.dataSourceOf(bean) : null;
+        if (used != null && !factory().properties().resource(name).enabled()) {
+            seenKeys.add(name);
+        } else if (used != null && !isKnown(used)) {
+            throw refused(
+                    name,
+                    "is not a bean, but was created for the bean of that name, whose writes would commit"
+                            + " alone. Declare the pool with @Bean, and inject it");
+        }
+        return bean;
+    }
+
+    /** Returns whether the data source is a bean or wraps one, so that it is either enlisted or disabled. */
+    private boolean isKnown(DataSource source) {
+        return handled.contains(source)
+                || isEnlisted(source)
+                || SpringProxies.targetOf(source).filter(this::isKnown).isPresent()
+                || Arrays.stream(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(
+                                beans, DataSource.class, false, false))
+                        .anyMatch(name -> !beans.isCurrentlyInCreation(name) && beans.getBean(name) == source);
     }
 
     /** Returns a data source in which every pool behind {@code source} is a resource. */
     private DataSource enlist(String key, DataSource source) {
+        DataSource replacement = replace(key, source);
+        handled.add(replacement);
+        return replacement;
+    }
+
+    private DataSource replace(String key, DataSource source) {
         seenKeys.add(key);
         if (!factory().properties().resource(key).enabled()) {
             // Remembered, so that a proxy around the disabled pool does not enlist it under another key.
             disabled.add(source);
             return source;
         }
-        if (disabled.contains(source) || (HAS_SPRING_JDBC && SpringProxies.enlistTargets(this, key, source)) || isEnlisted(source)) {
+        if (disabled.contains(source) || handled.contains(source)) {
             return source;
         }
-        if (ROUTER.matcher(source.getClass().getSimpleName()).find()) {
+        DataSource proxy = HAS_SPRING_JDBC ? SpringProxies.enlistTargets(this, key, source) : null;
+        if (proxy != null) {
+            return proxy;
+        }
+        // Test this first, because a router may answer isWrapperFor for its current target only.
+        if (isRouter(source)) {
             throw unknownRouter(key, source);
+        }
+        if (isEnlisted(source)) {
+            return source;
         }
         // A router may list one pool under several keys.
         return pools.stream()
@@ -87,17 +149,32 @@ final class DataSourcePostProcessor implements BeanPostProcessor, PriorityOrdere
                 .orElseGet(() -> register(key, source));
     }
 
+    /** Returns whether the data source is named like a router, or has a field that can hold several data sources. */
+    private static boolean isRouter(DataSource source) {
+        List<Field> holders = new ArrayList<>();
+        ReflectionUtils.doWithFields(source.getClass(), holders::add, field -> {
+            ResolvableType type = ResolvableType.forField(field);
+            return !Modifier.isStatic(field.getModifiers())
+                    && Stream.of(type.asMap().getGeneric(1), type.asCollection().getGeneric(0), type.getComponentType())
+                            .anyMatch(element -> DataSource.class.isAssignableFrom(element.toClass()));
+        });
+        return !holders.isEmpty()
+                || ROUTER.matcher(source.getClass().getSimpleName()).find();
+    }
+
     private static boolean isEnlisted(DataSource source) {
         try {
             return source.isWrapperFor(ResourceDataSource.class);
-        } catch (SQLException e) {
+        } catch (SQLException | IllegalStateException e) {
+            // A router throws if it has no current target.
             return false;
         }
     }
 
     private ResourceDataSource register(String key, DataSource pool) {
         if (isStarted) {
-            throw refused(key, "was created after Assent had started, so its writes would commit alone. Make it a singleton");
+            throw refused(
+                    key, "was created after Assent had started, so its writes would commit alone. Make it a singleton");
         }
         AssentFactory factory = factory();
         String name = Optional.ofNullable(factory.properties().resource(key).name())
@@ -125,7 +202,9 @@ final class DataSourcePostProcessor implements BeanPostProcessor, PriorityOrdere
             throw new RecoveryTimeoutException(
                     List.of(pool.resource()), timeout, "H2 would discard their work in a schema change");
         }
-        LOG.warn("Starting with in-doubt branches, which keep their locks until they complete: resource={}", pool.resource());
+        LOG.warn(
+                "Starting with in-doubt branches, which keep their locks until they complete: resource={}",
+                pool.resource());
         unrecovered.add(pool.resource());
     }
 
@@ -158,7 +237,7 @@ final class DataSourcePostProcessor implements BeanPostProcessor, PriorityOrdere
                 throw refused(
                         name,
                         "was created before Assent could wrap it, so its writes would commit alone. Declare it with"
-                                + " @Bean, and inject it lazily into bean post-processors");
+                                + " @Bean in this application context, and inject it lazily into bean post-processors");
             }
             // Assent must close before the pools.
             beans.registerDependentBean(name, beanName);
@@ -184,7 +263,7 @@ final class DataSourcePostProcessor implements BeanPostProcessor, PriorityOrdere
     }
 
     private String[] dataSourceNames() {
-        return beans.getBeanNamesForType(DataSource.class, false, true);
+        return BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, DataSource.class, false, true);
     }
 
     private AssentFactory factory() {
@@ -205,14 +284,36 @@ final class DataSourcePostProcessor implements BeanPostProcessor, PriorityOrdere
 
     /** Isolates the classes of spring-jdbc, which is optional. */
     private static final class SpringProxies {
-        /** Replaces the targets of a routing or delegating data source. Returns false for any other data source. */
-        static boolean enlistTargets(DataSourcePostProcessor processor, String key, DataSource source) {
-            if (source instanceof DelegatingDataSource proxy && proxy.getTargetDataSource() != null) {
-                proxy.setTargetDataSource(processor.enlist(key, proxy.getTargetDataSource()));
-                return true;
+        static Optional<DataSource> targetOf(DataSource source) {
+            return Optional.ofNullable(
+                    source instanceof DelegatingDataSource proxy ? proxy.getTargetDataSource() : null);
+        }
+
+        /** Returns the data source of a template, transaction manager or JPA factory, or null. */
+        static @Nullable DataSource dataSourceOf(Object bean) {
+            if (bean instanceof JdbcAccessor template) {
+                return template.getDataSource();
+            } else if (bean instanceof DataSourceTransactionManager manager) {
+                return manager.getDataSource();
+            }
+            return HAS_SPRING_ORM && bean instanceof AbstractEntityManagerFactoryBean jpa ? jpa.getDataSource() : null;
+        }
+
+        /** Replaces the targets of a routing or delegating data source. Returns null for any other data source. */
+        static @Nullable DataSource enlistTargets(DataSourcePostProcessor processor, String key, DataSource source) {
+            if (source instanceof DelegatingDataSource proxy) {
+                Method selector = ReflectionUtils.findMethod(proxy.getClass(), "getTargetDataSource");
+                DataSource target = selector != null && selector.getDeclaringClass() == DelegatingDataSource.class
+                        ? proxy.getTargetDataSource()
+                        : null;
+                if (target == null) {
+                    throw unknownRouter(key, source);
+                }
+                proxy.setTargetDataSource(processor.enlist(key, target));
+                return proxy;
             }
             if (!(source instanceof AbstractRoutingDataSource router)) {
-                return false;
+                return null;
             }
             var selector = ReflectionUtils.findMethod(router.getClass(), "determineTargetDataSource");
             if (selector == null || selector.getDeclaringClass() != AbstractRoutingDataSource.class) {
@@ -227,7 +328,28 @@ final class DataSourcePostProcessor implements BeanPostProcessor, PriorityOrdere
                 router.setDefaultTargetDataSource(processor.enlist(key + "-default", fallback));
             }
             router.initialize();
-            return true;
+            return guard(processor, key, router, selector);
+        }
+
+        /** Returns a proxy that refuses, in a transaction, the targets that the application sets after the startup. */
+        private static DataSource guard(
+                DataSourcePostProcessor processor, String key, AbstractRoutingDataSource router, Method selector) {
+            ReflectionUtils.makeAccessible(selector);
+            ProxyFactory proxy = new ProxyFactory(router);
+            proxy.setProxyTargetClass(!Modifier.isFinal(router.getClass().getModifiers()));
+            proxy.addAdvice((MethodInterceptor) call -> {
+                if (call.getMethod().getName().equals("getConnection")
+                        && (SpringTransactions.global().isPresent() || FrameworkSupport.isInTccMethod())
+                        && ReflectionUtils.invokeMethod(selector, router) instanceof DataSource target
+                        && !processor.isKnown(target)) {
+                    String problem = "router '" + key + "' selected a pool that was set after the startup";
+                    GlobalTransaction.current().ifPresent(transaction -> transaction.setRollbackOnly(problem));
+                    throw new SQLNonTransientException("Cannot get a connection in a global transaction: " + problem
+                            + ", so its writes would commit alone. Give the router all its pools at startup.");
+                }
+                return call.proceed();
+            });
+            return (DataSource) proxy.getProxy(router.getClass().getClassLoader());
         }
     }
 }

@@ -31,7 +31,6 @@ import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
-import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
@@ -79,7 +78,8 @@ final class TransactionManagerPostProcessor implements BeanPostProcessor, Priori
             return bean;
         }
         if (Modifier.isFinal(bean.getClass().getModifiers())
-                || manager.getTransactionSynchronization() != AbstractPlatformTransactionManager.SYNCHRONIZATION_ALWAYS) {
+                || manager.getTransactionSynchronization()
+                        != AbstractPlatformTransactionManager.SYNCHRONIZATION_ALWAYS) {
             throw AssentFactory.invalid(List.of("Cannot observe transaction manager '" + name
                     + "'. Make its class non-final, and leave its synchronization at SYNCHRONIZATION_ALWAYS."));
         }
@@ -87,7 +87,7 @@ final class TransactionManagerPostProcessor implements BeanPostProcessor, Priori
         return copyWithHooks(manager);
     }
 
-    private static boolean isForDatabase(@Nullable Class<?> type) {
+    static boolean isForDatabase(@Nullable Class<?> type) {
         return type != null && (DATABASE_TYPES.contains(type.getName()) || isForDatabase(type.getSuperclass()));
     }
 
@@ -116,7 +116,11 @@ final class TransactionManagerPostProcessor implements BeanPostProcessor, Priori
         FrameworkSupport.InterceptedCall original = () -> proxy.invokeSuper(manager, arguments);
         GlobalTransaction global = SpringTransactions.global().orElse(null);
         if (global == null) {
-            return original.proceed();
+            original.proceed();
+            if (method.getName().equals("doCommit") && FrameworkSupport.isInTccMethod()) {
+                BranchSynchronization.deferCallbacksOfConfirmOrCancel();
+            }
+            return null;
         }
         try {
             switch (method.getName()) {
@@ -163,8 +167,9 @@ final class TransactionManagerPostProcessor implements BeanPostProcessor, Priori
                 || level == TransactionDefinition.PROPAGATION_NOT_SUPPORTED;
         try {
             if (level == TransactionDefinition.PROPAGATION_NEVER) {
-                throw new IllegalTransactionStateException("Cannot run " + nameOf(definition) + " with propagation NEVER in"
-                        + " global transaction " + global.xid() + ". Use NOT_SUPPORTED to suspend the transaction.");
+                throw new IllegalTransactionStateException(
+                        "Cannot run " + nameOf(definition) + " with propagation NEVER in" + " global transaction "
+                                + global.xid() + ". Use NOT_SUPPORTED to suspend the transaction.");
             }
             if (suspends && !status.isNewSynchronization()) {
                 throw new IllegalTransactionStateException("Cannot suspend global transaction " + global.xid() + " for "

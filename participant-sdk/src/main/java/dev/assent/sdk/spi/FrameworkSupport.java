@@ -1,5 +1,6 @@
 package dev.assent.sdk.spi;
 
+import dev.assent.api.Outcome;
 import dev.assent.sdk.Assent;
 import dev.assent.sdk.ConfigurationException;
 import dev.assent.sdk.GlobalTransactional;
@@ -7,14 +8,19 @@ import dev.assent.sdk.http.HeaderValues;
 import dev.assent.sdk.http.IncomingCall;
 import dev.assent.sdk.http.OutgoingCall;
 import dev.assent.sdk.internal.context.LocalRollbacks;
+import dev.assent.sdk.internal.context.TccInvocation;
+import dev.assent.sdk.internal.context.TransactionContext;
 import dev.assent.sdk.internal.proxy.AnnotationParser;
+import dev.assent.sdk.internal.proxy.ProxyFactory;
 import dev.assent.sdk.tcc.Compensable;
 import dev.assent.sdk.tcc.Tcc;
 import java.lang.reflect.Method;
 import java.net.URI;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +72,34 @@ public interface FrameworkSupport {
      */
     static boolean reportLocalRollback(String reason) {
         return LocalRollbacks.report(reason);
+    }
+
+    /** Returns whether the current thread runs in a Try, Confirm or Cancel. */
+    static boolean isInTccMethod() {
+        return TccInvocation.current().isPresent();
+    }
+
+    /**
+     * Registers a callback for the outcome of the current Confirm's or Cancel's local transaction. It runs at most once, on
+     * an SDK callback thread. {@link Outcome#HAZARD} means that the outcome is unknown.
+     *
+     * @throws IllegalStateException if the current thread runs in no Confirm or Cancel
+     */
+    static void afterConfirmOrCancel(Consumer<Outcome> callback) {
+        TccInvocation.current()
+                .filter(it -> TransactionContext.current().isEmpty())
+                .orElseThrow(() -> new IllegalStateException("This thread runs in no Confirm or Cancel."))
+                .afterCompletion(callback);
+    }
+
+    /**
+     * Finds the calls from a class to the given methods of its own type, which bypass a proxy if the receiver is
+     * {@code this}.
+     *
+     * @return texts of the form {@code caller(…) calls callee(…)}; empty if Byte Buddy is absent
+     */
+    static Set<String> findSelfCalls(Class<?> type, Collection<Method> methods) {
+        return ProxyFactory.selfCalls(type, methods);
     }
 
     /** Returns the current status of this instance. Does not block. */

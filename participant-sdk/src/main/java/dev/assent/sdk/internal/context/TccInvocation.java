@@ -1,13 +1,17 @@
 package dev.assent.sdk.internal.context;
 
+import dev.assent.api.Outcome;
 import dev.assent.api.ResourceName;
 import dev.assent.api.RollbackReason;
 import dev.assent.api.RollbackReason.Kind;
+import dev.assent.api.TransactionId;
 import io.grpc.Context;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +26,7 @@ public final class TccInvocation {
     private final String name;
     private final ConnectionSource connections;
     private final TaskTracker tasks = new TaskTracker();
+    private final CompletionCallbacks callbacks = new CompletionCallbacks();
     private volatile @Nullable RollbackReason failure;
     private volatile boolean isCommitted;
 
@@ -98,6 +103,18 @@ public final class TccInvocation {
      */
     public void markCommitted() {
         isCommitted = true;
+    }
+
+    /** Registers a callback for the outcome of the local transaction of a Confirm or Cancel. */
+    public void afterCompletion(Consumer<Outcome> callback) {
+        callbacks.addAfter(callback, () -> true);
+    }
+
+    /** Passes the outcome of the local transaction to the callbacks. */
+    public void completed(TransactionId xid, Outcome outcome, Executor executor) {
+        if (callbacks.awaitsOutcome()) {
+            executor.execute(() -> callbacks.runAfter(xid, outcome));
+        }
     }
 
     boolean isCommitted() {

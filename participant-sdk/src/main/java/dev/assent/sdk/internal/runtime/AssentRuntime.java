@@ -162,8 +162,8 @@ public final class AssentRuntime implements Assent {
         this.clock = clocks.clock();
         this.workers = new KeyedExecutor("assent-" + config.service(), WORKER_THREADS);
         this.codecs = new CodecRegistry(config.codecs(), TccOperation.MAX_VALUE_BYTES);
-        this.tcc = new TccDriver(resources.fences(), operations, workers, config.faults());
         this.callbacks = new CallbackExecutor("assent-" + config.service());
+        this.tcc = new TccDriver(resources.fences(), operations, workers, callbacks, config.faults());
         InboundCallFactory incoming = new InboundCallFactory(
                 work -> workers.runUnordered(INCOMING_CALLS_KEY, Lane.UNDOING, work),
                 this::deliverOutcomeTo,

@@ -1,5 +1,6 @@
 package dev.assent.sdk.internal.tcc;
 
+import dev.assent.api.Outcome;
 import dev.assent.api.ResourceName;
 import dev.assent.protocol.DatabaseError;
 import dev.assent.protocol.branch.BranchRef;
@@ -18,7 +19,9 @@ import io.grpc.Context;
 import java.sql.SQLException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -44,10 +47,12 @@ final class TccCommandRunner {
 
     private final OutageLog outages = new OutageLog("TCC commands");
     private final TccDriver driver;
+    private final Executor callbacks;
     private final TccOperationRegistry operations;
     private final Set<BranchRef> hanging = ConcurrentHashMap.newKeySet();
 
-    TccCommandRunner(TccDriver driver, TccOperationRegistry operations) {
+    TccCommandRunner(TccDriver driver, TccOperationRegistry operations, Executor callbacks) {
+        this.callbacks = callbacks;
         this.driver = driver;
         this.operations = operations;
     }
@@ -74,6 +79,10 @@ final class TccCommandRunner {
         private final Consumer<TccInput> answer;
         private boolean isAnswered;
 
+        // Confined to the thread that runs the command.
+        private @Nullable TccInvocation started;
+        private Outcome localOutcome = Outcome.ABORTED;
+
         Run(TccEffect.Execute obey, Consumer<TccInput> answer) {
             this.obey = obey;
             this.ref = obey.branch();
@@ -86,6 +95,9 @@ final class TccCommandRunner {
                 answer.accept(end);
             } else {
                 hanging.remove(ref);
+            }
+            if (started != null) {
+                started.completed(ref.xid(), localOutcome, callbacks);
             }
         }
 
@@ -123,6 +135,7 @@ final class TccCommandRunner {
                 driver.faultPoint(
                         isConfirm ? FaultPoint.COMMIT_BEFORE_DATABASE : FaultPoint.ABORT_BEFORE_DATABASE, ref);
                 BranchReport report = driver.fences(ref.branch().resource()).execute(ref, obey.command(), this);
+                localOutcome = report == BranchReport.DONE ? Outcome.COMMITTED : Outcome.HAZARD;
                 outages.succeeded(ref.branch().resource());
                 if (isConfirm && report == BranchReport.DONE) {
                     driver.faultPoint(FaultPoint.COMMIT_DURABLE, ref);
@@ -174,6 +187,7 @@ final class TccCommandRunner {
                     new TccCall(ref.xid(), ref.branch(), obey.attempt(), row.state() == FenceState.TRIED, row.result());
             TccInvocation invocation =
                     new TccInvocation(resource, commandName() + " of " + operation.name(), work::handle);
+            started = invocation;
             Context context = invocation.bindTo(TransactionContext.grpcContextWithoutTransaction());
             Context before = context.attach();
             try {
@@ -185,6 +199,8 @@ final class TccCommandRunner {
                 }
                 invocation.awaitTasks();
                 driver.faultPoint(isConfirm ? FaultPoint.CONFIRM_BEFORE_COMMIT : FaultPoint.CANCEL_BEFORE_COMMIT, ref);
+                // From here on, a failure leaves it unknown whether the commit took effect.
+                localOutcome = Outcome.HAZARD;
             } finally {
                 context.detach(before);
             }

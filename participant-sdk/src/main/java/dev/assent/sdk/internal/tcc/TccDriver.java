@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -45,12 +46,13 @@ public final class TccDriver implements TccBranchHandler {
             Map<ResourceName, TccFence> fences,
             TccOperationRegistry operations,
             KeyedExecutor workers,
+            Executor callbacks,
             FaultHook faults) {
         this.fences = Map.copyOf(fences);
         this.operations = operations;
         this.workers = workers;
         this.faults = faults;
-        this.commands = new TccCommandRunner(this, operations);
+        this.commands = new TccCommandRunner(this, operations, callbacks);
         this.pendingCancels =
                 new PendingCancelRetry((ref, work) -> workers.runUnordered(group(ref), Lane.UNDOING, work));
     }

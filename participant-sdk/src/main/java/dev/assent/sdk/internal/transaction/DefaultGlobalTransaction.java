@@ -13,6 +13,7 @@ import dev.assent.sdk.TransactionAbortedException;
 import dev.assent.sdk.TransactionOptions;
 import dev.assent.sdk.internal.context.CallSite;
 import dev.assent.sdk.internal.context.ContextHandoff;
+import dev.assent.sdk.internal.context.SpringSessions;
 import dev.assent.sdk.internal.context.TaskTracker.Task;
 import dev.assent.sdk.internal.context.TransactionContext;
 import dev.assent.sdk.spi.TransactionTracer;
@@ -181,7 +182,10 @@ public final class DefaultGlobalTransaction implements GlobalTransaction {
     @Override
     public <T extends @Nullable Object, X extends Exception> T attempt(AttemptedWork<T, X> work) throws X {
         try {
-            return scope().attempt(ManualThreadBinding.cover(context()), work::run);
+            ContextHandoff.Work<T, X> plain = work::run;
+            return scope().attempt(
+                            ManualThreadBinding.cover(context()),
+                            SpringConnectionCheck.HAS_SPRING ? SpringSessions.isolate(scope(), plain) : plain);
         } finally {
             ManualThreadBinding.closeEnded();
         }

@@ -22,7 +22,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * <p>Thread-safe.
  */
 public final class SpringConnectionCheck {
-    private static final boolean HAS_SPRING =
+    static final boolean HAS_SPRING =
             ClassPath.has("org.springframework.transaction.support.TransactionSynchronizationManager");
     private static final boolean HAS_JPA = ClassPath.has("org.springframework.orm.jpa.EntityManagerFactoryInfo");
 

@@ -104,7 +104,7 @@ class TccDriverTest {
     private TccDriver driver(Confirm confirm) {
         TccOperationRegistry operations = new TccOperationRegistry();
         operations.declare(new Reserve(confirm));
-        return new TccDriver(Map.of(SHELF, fences), operations, workers, FaultHook.NONE);
+        return new TccDriver(Map.of(SHELF, fences), operations, workers, Runnable::run, FaultHook.NONE);
     }
 
     private static BranchRef ref(int number) {
@@ -146,7 +146,8 @@ class TccDriverTest {
     /** Otherwise the TCC branches of an earlier release would stay unresolved without any warning. */
     @Test
     void processWithoutOperationsReportsStuckTccBranches() throws Exception {
-        TccDriver bare = new TccDriver(Map.of(SHELF, fences), new TccOperationRegistry(), workers, FaultHook.NONE);
+        TccDriver bare = new TccDriver(
+                Map.of(SHELF, fences), new TccOperationRegistry(), workers, Runnable::run, FaultHook.NONE);
         BranchRef left = tried(1);
         for (int scan = 1; scan < StuckBranchDetector.SCANS_UNTIL_STUCK; scan++) {
             // An early report would hide other instances' errors and would include branches that are about to complete.
@@ -165,7 +166,8 @@ class TccDriverTest {
     /** Other instances may declare the operation, so only repeated commands cause a warning. */
     @Test
     void commandForUndeclaredOperationChangesNothingAndIsEventuallyReported() throws Exception {
-        TccDriver bare = new TccDriver(Map.of(SHELF, fences), new TccOperationRegistry(), workers, FaultHook.NONE);
+        TccDriver bare = new TccDriver(
+                Map.of(SHELF, fences), new TccOperationRegistry(), workers, Runnable::run, FaultHook.NONE);
         BranchRef ref = tried(1);
         String why = "this process has declared no TCC operation 'reserve' of resource 'shelf-db'; an instance that"
                 + " declares it must confirm or cancel the branch";
@@ -246,7 +248,11 @@ class TccDriverTest {
                 }
             }));
             TccDriver driver = new TccDriver(
-                    Map.of(SHELF, TccFence.of(shortTimeoutResource).orElseThrow()), operations, many, FaultHook.NONE);
+                    Map.of(SHELF, TccFence.of(shortTimeoutResource).orElseThrow()),
+                    operations,
+                    many,
+                    Runnable::run,
+                    FaultHook.NONE);
             for (int i = 1; i <= 6; i++) {
                 assertThat(sendConfirm(driver, tried(i), 1).toString()).contains("timed out");
             }

@@ -2,9 +2,13 @@ package dev.assent.spring.semantics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.assent.sdk.GlobalTransaction;
 import dev.assent.spring.TestServers;
 import javax.sql.DataSource;
+import org.apache.ibatis.session.ExecutorType;
+import org.apache.ibatis.session.SqlSessionFactory;
 import org.junit.jupiter.api.Test;
+import org.mybatis.spring.SqlSessionTemplate;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Bean;
@@ -45,6 +49,23 @@ class JdbcSemanticsTest extends SemanticsContract {
             write("a");
             aborted(work -> template(Propagation.NESTED, status -> in.local(work)), () -> write("b"));
             write("c");
+        });
+        assertThat(rows()).containsExactly("a", "c");
+    }
+
+    @Override
+    void read() {
+        context.getBean(ItemMapper.class).count();
+    }
+
+    @Test
+    void failedAttemptUndoesExactlyItsPartOfABatch() {
+        ItemMapper batch = new SqlSessionTemplate(context.getBean(SqlSessionFactory.class), ExecutorType.BATCH)
+                .getMapper(ItemMapper.class);
+        in.both(() -> {
+            batch.insert("a");
+            aborted(work -> GlobalTransaction.required().attempt(work::run), () -> batch.insert("b"));
+            batch.insert("c");
         });
         assertThat(rows()).containsExactly("a", "c");
     }

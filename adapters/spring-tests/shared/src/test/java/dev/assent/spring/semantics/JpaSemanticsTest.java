@@ -1,14 +1,16 @@
 package dev.assent.spring.semantics;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.assent.sdk.GlobalTransaction;
+import dev.assent.sdk.TransactionAbortedException;
 import dev.assent.spring.TestServers;
-import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
-import jakarta.persistence.EntityManagerFactory;
 
 /** Runs the contract with Spring Boot's JPA transaction manager. */
 class JpaSemanticsTest extends SemanticsContract {
@@ -28,6 +30,22 @@ class JpaSemanticsTest extends SemanticsContract {
 
     @Test
     void openInViewIsOffByDefault() {
-        assertThat(context.getEnvironment().getProperty("spring.jpa.open-in-view")).isEqualTo("false");
+        assertThat(context.getEnvironment().getProperty("spring.jpa.open-in-view"))
+                .isEqualTo("false");
+    }
+
+    @Override
+    void read() {
+        SharedEntityManagerCreator.createSharedEntityManager(context.getBean(EntityManagerFactory.class))
+                .createQuery("SELECT i FROM Item i", Item.class)
+                .getResultList();
+    }
+
+    @Test
+    void failedAttemptThatChangedAnOuterSessionAborts() {
+        assertThatThrownBy(() -> in.both(
+                        () -> aborted(work -> GlobalTransaction.required().attempt(work::run), () -> write("b"))))
+                .isInstanceOf(TransactionAbortedException.class);
+        assertThat(rows()).isEmpty();
     }
 }

@@ -4,20 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import org.springframework.util.LinkedMultiValueMap;
-import org.springframework.util.MultiValueMap;
-import java.util.concurrent.CompletableFuture;
-import java.net.URI;
-import dev.assent.sdk.http.OutgoingCall;
-import dev.assent.sdk.spi.FrameworkSupport;
-import dev.assent.sdk.Assent;
 import dev.assent.api.AbortReason;
+import dev.assent.sdk.Assent;
 import dev.assent.sdk.GlobalTransaction;
 import dev.assent.sdk.TransactionAbortedException;
+import dev.assent.sdk.http.OutgoingCall;
+import dev.assent.sdk.spi.FrameworkSupport;
 import dev.assent.spring.TestServers;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
@@ -42,6 +40,8 @@ import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.LinkedMultiValueMap;
+import org.springframework.util.MultiValueMap;
 
 /** The meaning of Spring's transactions inside a global transaction, for each kind of transaction manager. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -77,14 +77,17 @@ abstract class SemanticsContract {
     /** Writes a row in the current Spring transaction, with the library under test. */
     abstract void write(String id);
 
+    /** Runs a query with the library under test, which first sends its buffered writes. */
+    abstract void read();
+
     @BeforeAll
     void start() {
         TestServers.Database database = TestServers.newDatabase("CREATE TABLE item (id VARCHAR(64) PRIMARY KEY)");
         committed = database.jdbc();
         context = application()
                 .sources(Scopes.class, Listener.class)
-                .initializers((GenericApplicationContext beans) ->
-                        beans.registerBean(Shelf.class, () -> new Shelf(this::write), bean -> bean.setLazyInit(true)))
+                .initializers((GenericApplicationContext beans) -> beans.registerBean(
+                        Shelf.class, () -> new Shelf(this::writeStep), bean -> bean.setLazyInit(true)))
                 .properties(database.properties())
                 .properties("assent.transaction.timeout=90s")
                 .run();
@@ -358,6 +361,29 @@ abstract class SemanticsContract {
             assertThat(events).isEmpty();
         });
         awaitEvents("afterCommit sees [a, b]", "status " + TransactionSynchronization.STATUS_COMMITTED);
+    }
+
+    private void writeStep(String id) {
+        if (id.equals("announced-confirm")) {
+            placed(id);
+        } else {
+            write(id);
+        }
+    }
+
+    @Test
+    void listenerOfAConfirmSeesItsRows() {
+        in.global(() -> context.getBean(Shelf.class).hold("announced"));
+        awaitEvents("commit announced-confirm sees [announced-confirm, announced-try]");
+    }
+
+    @Test
+    void failedAttemptKeepsTheBufferedWritesThatPrecedeIt() {
+        in.both(() -> {
+            write("a");
+            aborted(work -> GlobalTransaction.required().attempt(work::run), this::read);
+        });
+        assertThat(rows()).containsExactly("a");
     }
 
     private void placed(String id) {

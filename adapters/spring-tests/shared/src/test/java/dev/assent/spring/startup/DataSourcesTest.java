@@ -1,6 +1,7 @@
 package dev.assent.spring.startup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.assent.sdk.Assent;
@@ -10,9 +11,13 @@ import dev.assent.sdk.GlobalTransactional;
 import dev.assent.spring.StartupSummary;
 import dev.assent.spring.TestServers;
 import dev.assent.spring.TestServers.Database;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -20,8 +25,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 
@@ -92,6 +101,7 @@ class DataSourcesTest {
                     }
                 }
             }
+            assertLateTargetIsRefused(context, router, audit);
             assertThat(context.getBean(StartupSummary.class).items().get("resources"))
                     .containsExactly("east (shards-east)", "pools (plain)", "west (shards-west)");
         }
@@ -128,6 +138,67 @@ class DataSourcesTest {
             for (DataSource database : databases) {
                 new JdbcTemplate(database).update("INSERT INTO item VALUES ('row')");
             }
+        }
+    }
+
+    private void assertLateTargetIsRefused(ApplicationContext context, Router router, Database late) {
+        router.setTargetDataSources(Map.of("late", pool(late)));
+        router.initialize();
+        route.set("late");
+        JdbcTemplate jdbc = new JdbcTemplate(context.getBean("shards", DataSource.class));
+        try (GlobalTransaction tx = context.getBean(Assent.class).begin()) {
+            assertThatThrownBy(() -> jdbc.update("INSERT INTO item VALUES ('late')"))
+                    .isInstanceOf(DataAccessException.class);
+            assertThat(tx.rollbackOnlyReason()).isPresent();
+        }
+        assertThat(jdbc.queryForList("SELECT id FROM item")).isNotEmpty();
+    }
+
+    /** A router of another library, whose name does not say what it is. */
+    static class Tenants extends DriverManagerDataSource {
+        private final Map<String, DataSource> byTenant = new HashMap<>();
+
+        @Override
+        public Connection getConnection() throws SQLException {
+            return Objects.requireNonNull(byTenant.get("first")).getConnection();
+        }
+    }
+
+    @Test
+    void routerIsRecognizedByThePoolsThatItHolds() {
+        Tenants tenants = new Tenants();
+        tenants.byTenant.put("first", pool(TestServers.newDatabase()));
+        assertRefused(with(Map.of("tenants", () -> tenants)), "assent.resources.tenants.enabled");
+    }
+
+    @Test
+    void proxyThatSelectsItsOwnTargetIsRefused() {
+        DataSource hidden = pool(TestServers.newDatabase());
+        DataSource proxy = new DelegatingDataSource() {
+            @Override
+            public DataSource getTargetDataSource() {
+                return hidden;
+            }
+        };
+        assertRefused(with(Map.of("tenants", () -> proxy)), "assent.resources.tenants.enabled");
+    }
+
+    @Test
+    void templateOnAPoolThatIsNoBeanIsRefused() {
+        JdbcTemplate jdbc = new JdbcTemplate(pool(TestServers.newDatabase()));
+        assertRefused(
+                Applications.named("inline")
+                        .initializers((GenericApplicationContext context) -> context.registerBean(
+                                "reports", JdbcTemplate.class, () -> jdbc, bean -> bean.setLazyInit(false))),
+                "assent.resources.reports.enabled");
+    }
+
+    @Test
+    void poolOfAParentContextIsRefused() {
+        try (var parent = new GenericApplicationContext()) {
+            parent.registerBean("inherited", DataSource.class, () -> pool(TestServers.newDatabase()));
+            parent.refresh();
+            assertRefused(Applications.named("child").parent(parent), "assent.resources.inherited.enabled");
         }
     }
 

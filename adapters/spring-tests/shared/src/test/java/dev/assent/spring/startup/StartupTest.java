@@ -39,6 +39,7 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 
@@ -222,6 +223,34 @@ class StartupTest {
                 .initializers(it -> it.getBeanFactory().registerSingleton("checkout", Mockito.mock(Checkout.class)))
                 .run()) {
             assertThat(context.getBean(Probe.class).hasTransaction()).isTrue();
+        }
+    }
+
+    static class SelfCaller {
+        public void outside() {
+            inner();
+        }
+
+        @GlobalTransactional
+        public void inside() {
+            inner();
+        }
+
+        @GlobalTransactional
+        public void inner() {}
+    }
+
+    static class OtherStore implements TransactionManager {}
+
+    @Test
+    void workThatBypassesTheTransactionIsReported() {
+        try (var context = Applications.named("bypass", SelfCaller.class)
+                .initializers(it -> it.getBeanFactory().registerSingleton("documents", new OtherStore()))
+                .run()) {
+            assertThat(context.getBean(StartupSummary.class).items().get("not covered"))
+                    .hasSize(2)
+                    .anyMatch(item -> item.contains("outside"))
+                    .contains("documents");
         }
     }
 

@@ -64,7 +64,9 @@ public final class InboundCallFactory {
             throw new RefusedCallException(
                     CallRefusal.CALL_REPEATED,
                     "call " + headers.call() + " of transaction " + headers.xid()
-                            + " arrived before and does not run again");
+                            + " arrived before and does not run again. A client or proxy retried it, or followed a"
+                            + " redirect after the first request had done work. Turn off its automatic retries and"
+                            + " redirects.");
         }
         CallDeduplicator.Run run = deduplicator.run(headers.xid(), headers.token(), headers.call());
         TransactionContext txContext = TransactionContext.ofCall(headers);

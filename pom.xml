@@ -517,7 +517,7 @@
       </dependency>
       <dependency>
         <groupId>dev.assent</groupId>
-        <artifactId>assent-samples</artifactId>
+        <artifactId>assent-demo</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -662,6 +662,7 @@
               <include>src/test/java/**/*.java</include>
               <!-- These modules do not inherit from this POM. -->
               <include>adapters/spring-tests/*/src/test/java/**/*.java</include>
+              <include>samples/first-transaction/src/main/java/**/*.java</include>
               <include>samples/spring-*/**/src/*/java/**/*.java</include>
             </includes>
             <palantirJavaFormat>
@@ -746,8 +747,6 @@
         <module>adapters/spring-tests/oldest</module>
         <module>adapters/spring-tests/web-boot4</module>
         <module>adapters/spring-tests/web-boot3</module>
-        <module>samples/spring-bank</module>
-        <module>samples/spring-shop</module>
       </modules>
     </profile>
     <profile>

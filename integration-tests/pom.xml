@@ -26,8 +26,21 @@
     </dependency>
     <dependency>
       <groupId>dev.assent</groupId>
-      <artifactId>assent-samples</artifactId>
+      <artifactId>assent-demo</artifactId>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- The project of the plain Java tutorial. -->
+      <groupId>com.example</groupId>
+      <artifactId>shop</artifactId>
+      <version>1</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-simple</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <!-- ArchitectureTest checks its classes too. -->

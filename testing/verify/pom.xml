@@ -27,7 +27,7 @@
     </dependency>
     <dependency>
       <groupId>dev.assent</groupId>
-      <artifactId>assent-samples</artifactId>
+      <artifactId>assent-demo</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.assent</groupId>

@@ -73,7 +73,7 @@ class DocsTest {
             blocks(page).stream().map(block -> String.valueOf(block.group(1))).forEach(shown::add);
         }
         Set<String> regions = new TreeSet<>();
-        try (Stream<Path> files = Files.walk(ROOT.resolve("samples/src/main/java"))) {
+        try (Stream<Path> files = Files.walk(ROOT.resolve("samples"))) {
             for (Path file :
                     files.filter(each -> each.toString().endsWith(".java")).toList()) {
                 Matcher begin = Pattern.compile("// begin (\\S+)").matcher(Files.readString(file));
@@ -90,6 +90,7 @@ class DocsTest {
         List<String> dead = new ArrayList<>();
         List<Path> all = new ArrayList<>(pages());
         all.add(ROOT.resolve("CONTRIBUTING.md"));
+        all.addAll(pages(ROOT.resolve("samples")));
         for (Path page : all) {
             Matcher link = LINK.matcher(withoutBlocks(page));
             while (link.find()) {
@@ -192,12 +193,12 @@ class DocsTest {
     @Test
     void starterProjectVersionsMatchThisBuild() throws IOException {
         Set<String> ours = versions(ROOT.resolve("pom.xml"));
-        Set<String> shown = versions(ROOT.resolve("samples/src/main/start/pom.xml"));
+        Set<String> shown = versions(ROOT.resolve("samples/first-transaction/pom.xml"));
         assertThat(shown).hasSizeGreaterThan(3).isSubsetOf(ours);
         Matcher own = Pattern.compile("<artifactId>assent</artifactId>\\s+<version>([^<]+)<")
                 .matcher(read(ROOT.resolve("pom.xml")));
         assertThat(own.find()).isTrue();
-        assertThat(read(ROOT.resolve("samples/src/main/start/pom.xml")))
+        assertThat(read(ROOT.resolve("samples/first-transaction/pom.xml")))
                 .contains("<version>" + own.group(1) + "</version>");
     }
 

@@ -7,6 +7,7 @@ import dev.assent.sdk.Propagation;
 import dev.assent.sdk.spi.FrameworkSupport;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -23,6 +24,9 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
+import org.springframework.transaction.interceptor.NoRollbackRuleAttribute;
+import org.springframework.transaction.interceptor.RollbackRuleAttribute;
+import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.util.ClassUtils;
@@ -181,6 +185,25 @@ final class AnnotatedBeanRegistrar implements SmartInitializingSingleton {
             problems.add(ClassUtils.getQualifiedMethodName(method, type)
                     + " has @Transactional with REQUIRES_NEW, NOT_SUPPORTED or NEVER, so its work would leave the"
                     + " global transaction. Remove that propagation, or move it to @GlobalTransactional.");
+        }
+        if (local instanceof RuleBasedTransactionAttribute rules
+                && global.isPresent()
+                && !GlobalTransactionAdvisor.isTry(method)) {
+            for (RollbackRuleAttribute rule : rules.getRollbackRules()) {
+                Class<?> kept = rule instanceof NoRollbackRuleAttribute
+                                && ClassUtils.isPresent(rule.getExceptionName(), type.getClassLoader())
+                        ? ClassUtils.resolveClassName(rule.getExceptionName(), type.getClassLoader())
+                        : null;
+                if (kept != null
+                        && Exception.class.isAssignableFrom(kept)
+                        && Arrays.stream(global.get().noRollbackFor())
+                                .noneMatch(listed -> listed.isAssignableFrom(kept))) {
+                    problems.add(ClassUtils.getQualifiedMethodName(method, type)
+                            + " has @Transactional(noRollbackFor = "
+                            + kept.getSimpleName() + ".class), but its global transaction would roll back. List the"
+                            + " exception in both annotations, or in neither.");
+                }
+            }
         }
     }
 

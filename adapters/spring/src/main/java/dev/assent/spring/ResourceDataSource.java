@@ -1,5 +1,6 @@
 package dev.assent.spring;
 
+import dev.assent.sdk.spi.FrameworkSupport;
 import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -7,12 +8,22 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.util.List;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 
 /**
  * Replaces a pool in the application context. Returns the pool's own connections until Assent has started, so that
  * migrations run before the SDK creates its tables. No global transaction can exist before then. Thread-safe.
  */
 final class ResourceDataSource implements DataSource {
+    private static final String ISOLATION_DELEGATE =
+            "org.hibernate.resource.transaction.backend.jdbc.internal.JdbcIsolationDelegate";
+    private static final boolean HAS_HIBERNATE =
+            ClassUtils.isPresent(ISOLATION_DELEGATE, ResourceDataSource.class.getClassLoader());
+
+    /** Leaves room for the proxies between Hibernate and the pool. */
+    private static final int MAX_FRAMES = 40;
+
     private final String key;
     private final String resource;
     private final DataSource pool;
@@ -62,7 +73,21 @@ final class ResourceDataSource implements DataSource {
 
     @Override
     public Connection getConnection() throws SQLException {
-        return target.getConnection();
+        return isForHibernateIds() ? pool.getConnection() : target.getConnection();
+    }
+
+    /**
+     * Returns whether Hibernate asks for a second connection to reserve IDs in a table. It keeps that range in memory, so
+     * the reservation must survive an abort, as under JTA. Hibernate has no hook for this, hence the look at the stack.
+     * The first connection of a Spring transaction skips that cost.
+     */
+    private static boolean isForHibernateIds() {
+        return HAS_HIBERNATE
+                && TransactionSynchronizationManager.isActualTransactionActive()
+                && (SpringTransactions.global().isPresent() || FrameworkSupport.isInTccMethod())
+                && StackWalker.getInstance()
+                        .walk(frames -> frames.limit(MAX_FRAMES)
+                                .anyMatch(frame -> frame.getClassName().equals(ISOLATION_DELEGATE)));
     }
 
     @Override

@@ -117,8 +117,8 @@ final class TransactionManagerPostProcessor implements BeanPostProcessor, Priori
         GlobalTransaction global = SpringTransactions.global().orElse(null);
         if (global == null) {
             original.proceed();
-            if (method.getName().equals("doCommit") && FrameworkSupport.isInTccMethod()) {
-                BranchSynchronization.deferCallbacksOfConfirmOrCancel();
+            if (FrameworkSupport.isInTccMethod()) {
+                linkToConfirmOrCancel(method.getName(), arguments[0]);
             }
             return null;
         }
@@ -136,7 +136,7 @@ final class TransactionManagerPostProcessor implements BeanPostProcessor, Priori
                 case "doCommit" -> {
                     original.proceed();
                     // Only now, because the flush in a JPA commit can publish events.
-                    BranchSynchronization.deferCallbacks(global);
+                    BranchSynchronization.detachCallbacks().forEach(global::afterCompletion);
                 }
                 default -> rollBack(original);
             }
@@ -144,6 +144,15 @@ final class TransactionManagerPostProcessor implements BeanPostProcessor, Priori
             throw SpringTransactions.explain(e);
         }
         return null;
+    }
+
+    private static void linkToConfirmOrCancel(String hook, Object argument) {
+        if (hook.equals("doCommit")) {
+            BranchSynchronization.detachCallbacks().forEach(FrameworkSupport::afterConfirmOrCancel);
+        } else if (hook.equals("prepareSynchronization")
+                && ((DefaultTransactionStatus) argument).isNewSynchronization()) {
+            BranchSynchronization.markStart();
+        }
     }
 
     private void begin(TransactionDefinition definition, FrameworkSupport.InterceptedCall original) throws Throwable {
@@ -180,8 +189,12 @@ final class TransactionManagerPostProcessor implements BeanPostProcessor, Priori
                 logSuspension(nameOf(definition));
                 TransactionSynchronizationManager.registerSynchronization(
                         new BranchSynchronization.Suspension(assent.get().begin(NO_TRANSACTION)));
-            } else if (status.isNewSynchronization() && !status.hasTransaction()) {
-                TransactionSynchronizationManager.registerSynchronization(new BranchSynchronization.Supports(global));
+            } else if (status.isNewSynchronization()) {
+                BranchSynchronization.markStart();
+                if (!status.hasTransaction()) {
+                    TransactionSynchronizationManager.registerSynchronization(
+                            new BranchSynchronization.Supports(global));
+                }
             }
         } catch (RuntimeException e) {
             // The caller never receives the status, so resume whatever the manager has suspended for it.

@@ -10,6 +10,7 @@ import jakarta.persistence.EntityManagerFactory;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 
 /** Runs the contract with Spring Boot's JPA transaction manager. */
@@ -47,5 +48,19 @@ class JpaSemanticsTest extends SemanticsContract {
                         () -> aborted(work -> GlobalTransaction.required().attempt(work::run), () -> write("b"))))
                 .isInstanceOf(TransactionAbortedException.class);
         assertThat(rows()).isEmpty();
+    }
+
+    @Test
+    void idsThatHibernateHasReservedStayReservedAfterAnAbort() {
+        JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
+        jdbc.execute("CREATE TABLE ticket (id BIGINT PRIMARY KEY)");
+        jdbc.execute("CREATE TABLE counter (name VARCHAR(64) PRIMARY KEY, reached BIGINT)");
+        aborted(
+                in::both,
+                () -> SharedEntityManagerCreator.createSharedEntityManager(context.getBean(EntityManagerFactory.class))
+                        .persist(new Ticket()));
+        assertThat(jdbc.queryForList("SELECT name FROM counter WHERE reached > 0"))
+                .hasSize(1);
+        assertThat(jdbc.queryForList("SELECT id FROM ticket")).isEmpty();
     }
 }

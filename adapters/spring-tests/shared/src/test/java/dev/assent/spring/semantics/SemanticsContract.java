@@ -363,6 +363,27 @@ abstract class SemanticsContract {
         awaitEvents("afterCommit sees [a, b]", "status " + TransactionSynchronization.STATUS_COMMITTED);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"REQUIRED", "SUPPORTS"})
+    void resourceThatASynchronizationBindsMovesWithIt(Propagation level) {
+        TransactionSynchronizationManager.bindResource("outer", "kept");
+        in.global(() -> template(level, status -> {
+            insert("a");
+            TransactionSynchronizationManager.bindResource("pending", "mail");
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCompletion(int outcome) {
+                    events.add("sent " + TransactionSynchronizationManager.unbindResourceIfPossible("pending"));
+                }
+            });
+        }));
+        assertThat(TransactionSynchronizationManager.unbindResourceIfPossible("outer"))
+                .isEqualTo("kept");
+        assertThat(TransactionSynchronizationManager.unbindResourceIfPossible("pending"))
+                .isNull();
+        awaitEvents("sent mail");
+    }
+
     private void writeStep(String id) {
         if (id.equals("announced-confirm")) {
             placed(id);

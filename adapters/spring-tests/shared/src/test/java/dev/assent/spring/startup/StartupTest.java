@@ -262,6 +262,10 @@ class StartupTest {
         @Transactional(propagation = Propagation.REQUIRES_NEW)
         public void leavesItsTransaction() {}
 
+        @GlobalTransactional
+        @Transactional(noRollbackFor = IllegalArgumentException.class)
+        public void expectsItsWorkToBeKept() {}
+
         @Tcc(confirm = "missing", cancel = "missing")
         public void withoutConfirm(String id) {}
     }
@@ -283,6 +287,11 @@ class StartupTest {
         assertThat(failure)
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContainingAll(
-                        "badTimeout", "leavesItsTransaction", "withoutConfirm", "PrototypeWithTcc", "unproxied");
+                        "badTimeout",
+                        "leavesItsTransaction",
+                        "expectsItsWorkToBeKept",
+                        "withoutConfirm",
+                        "PrototypeWithTcc",
+                        "unproxied");
     }
 }

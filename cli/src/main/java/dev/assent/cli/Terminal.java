@@ -38,9 +38,9 @@ public record Terminal(PrintStream out, PrintStream err, boolean isInteractive, 
         return new Terminal(out, err, isInteractive, isInteractive && !noColor);
     }
 
-    /** Replaces control characters, so that text from a service cannot control the operator's terminal. */
+    /** Joins lines and replaces control characters, so that text from a service cannot control the terminal. */
     public static String printable(String text) {
-        return text.replaceAll("\\p{Cc}", "?");
+        return text.replaceAll("[\\r\\n]\\s*", " ").replaceAll("\\p{Cc}", "?");
     }
 
     /** Returns the text in the given style, or unchanged if colors are disabled. */

@@ -21,8 +21,8 @@ class TerminalOutputTest {
 
     @Test
     void controlCharactersInCellsAreReplaced() {
-        assertThat(new Table("X").row("a\u001b[2Jb\nc\u009b2J").text(terminal(false, Map.of())))
-                .isEqualTo("X\na?[2Jb?c?2J");
+        assertThat(new Table("X").row("a\u001b[2Jb\n  c\u009b2J").text(terminal(false, Map.of())))
+                .isEqualTo("X\na?[2Jb c?2J");
     }
 
     @Test

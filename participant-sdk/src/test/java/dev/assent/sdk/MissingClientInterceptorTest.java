@@ -1,10 +1,13 @@
 package dev.assent.sdk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.assent.sdk.internal.propagation.MissingInterceptorDetector;
+import dev.assent.sdk.internal.transaction.TransactionCompleter;
 import io.grpc.CallOptions;
 import io.grpc.stub.ClientCalls;
+import java.sql.SQLException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -48,6 +51,24 @@ class MissingClientInterceptorTest {
         shop.assent.run(tx -> ClientCalls.blockingUnaryCall(
                 stock.plainChannel(), EchoService.METHOD, CallOptions.DEFAULT, "lost at another place"));
         assertThat(warnings.messages()).hasSize(2);
+    }
+
+    // Otherwise a database outage sends the operator looking for a missing interceptor.
+    @Test
+    void emptyTransactionLogsNoWarningIfItCouldNotConnect() {
+        try (LogCapture empty = new LogCapture(TransactionCompleter.class)) {
+            assertThatThrownBy(() -> shop.assent.run(tx -> {
+                        throw new SQLException("Connection refused", "08001");
+                    }))
+                    .isInstanceOf(SQLException.class);
+            assertThat(empty.messages()).isEmpty();
+
+            assertThatThrownBy(() -> shop.assent.run(tx -> {
+                        throw new SQLException("duplicate key", "23505");
+                    }))
+                    .isInstanceOf(SQLException.class);
+            assertThat(empty.messages()).hasSize(1);
+        }
     }
 
     @Test

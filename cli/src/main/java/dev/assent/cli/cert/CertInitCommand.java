@@ -81,7 +81,8 @@ final class CertInitCommand extends StoreCommand {
             Keep %1$s/authority private. Copy each other directory to its holder (scp -r follows the link to access.yaml).
             Start each node:        ./assent server --config %1$s/node/ID/node.yaml
             Initialize the cluster: ./assent cluster init --nodes %2$s --certs %3$s
-            In each service:        .tls(Path.of("%1$s/service/NAME"))\
+            In each service:        .coordinators("%2$s").tls(Path.of("%1$s/service/NAME"))
+            For later commands:     export ASSENT_NODES=%2$s ASSENT_CERTS=%3$s\
             """.formatted(root, String.join(",", addresses), admin));
     }
 
@@ -136,6 +137,8 @@ final class CertInitCommand extends StoreCommand {
               listen-host: "%s"
               # Must be on persistent storage.
               data-directory: data
+              # Serves /metrics and /ready, without TLS or authentication.
+              # http-port: 7301
             tls:
               certificate: tls.crt
               key: tls.key

@@ -293,7 +293,7 @@ final class ClusterPages {
         boolean isLate = oldestMillis >= LATE_MILLIS;
         return Model.of("name", name)
                 .with("href", Model.link("/transactions", Map.of("resource", name)))
-                .with("state", servers == 0 ? "no instance" : isLate ? "not acknowledging" : "healthy")
+                .with("state", servers == 0 ? "no instance" : isLate ? "not acknowledging" : "connected")
                 .with("tone", own.isEmpty() && servers == 0 ? "warn" : servers == 0 || isLate ? "bad" : "good")
                 .with("servers", number(servers))
                 .with(

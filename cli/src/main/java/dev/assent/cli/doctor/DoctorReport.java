@@ -140,7 +140,7 @@ final class DoctorReport {
         if (accepted.isEmpty()) {
             return "Commit it if any other participant has committed, which a COMMITTED or CONFIRMED row for the"
                     + " transaction in that participant's assent_branch table shows. The checked databases have no such"
-                    + " row. Otherwise roll it back.";
+                    + " row. Otherwise roll it back, but only after you have checked the databases of all its resources.";
         }
         return "The transaction may be committed: its branch in " + names(accepted)
                 + " has accepted a commit. To find out, check the databases of all its resources in one run. If its"

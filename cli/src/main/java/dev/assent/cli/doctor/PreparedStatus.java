@@ -27,7 +27,10 @@ enum PreparedStatus {
             "not Assent's",
             "Another program prepared the transaction and may still be processing it. Check that program first. Only"
                     + " if it is permanently gone:"),
-    NOT_ASKED("not queried", "A cluster may still be processing the transaction. Specify its nodes with --nodes."),
+    NOT_ASKED(
+            "not queried",
+            "Do not complete the branch yet. Its cluster, which may still be running, may have committed the"
+                    + " transaction. Query that cluster (--nodes) first. Only if it is permanently gone:"),
     NO_ANSWER(
             "no answer",
             "The leader of the transaction's shard did not respond. Specify all nodes with --nodes and try again.");

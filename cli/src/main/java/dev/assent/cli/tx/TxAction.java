@@ -82,7 +82,9 @@ public enum TxAction {
                 "None of its changes will be committed. Connected branches release their locks now, and the"
                         + " others when their service reconnects. The initiator receives your reason.";
             case ABANDON -> abandonEffect(target);
-            case SETTLE -> "No data changes, so repair the data first. " + settleEffect(target.branch());
+            case SETTLE ->
+                "No data changes: settling only records that you have repaired the data. "
+                        + settleEffect(target.branch());
         };
     }
 

@@ -243,9 +243,10 @@ class DoctorCommandTest {
 
     // Otherwise an operator rolls back a transaction that another running cluster with the same name has committed.
     @ParameterizedTest
-    @EnumSource(names = {"OTHER_LIFE", "FOREIGN"})
+    @EnumSource(names = {"OTHER_LIFE", "FOREIGN", "NOT_ASKED"})
     void warnsThatAnotherClusterMayStillBeRunning(PreparedStatus standing) {
-        assertThat(standing.explanation()).contains("which may still be running", "--nodes");
+        assertThat(standing.explanation())
+                .contains("which may still be running", "--nodes", "Only if it is permanently gone");
     }
 
     @Test

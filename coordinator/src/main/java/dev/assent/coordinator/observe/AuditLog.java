@@ -30,7 +30,7 @@ public final class AuditLog implements ShardObserver {
             withMdc(
                     found.xid(),
                     found.branch(),
-                    () -> LOG.warn(
+                    () -> LOG.error(
                             "Branch was completed heuristically against the decision, see ./assent tx show: branch={},"
                                     + " xid={}, found={}",
                             found.branch(),

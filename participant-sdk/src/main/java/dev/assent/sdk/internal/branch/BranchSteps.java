@@ -241,7 +241,12 @@ final class BranchSteps {
     /** Returns the failure's message and those of its SQL causes. Never empty, although a driver may omit the message. */
     private static String describe(Throwable e) {
         String text = e.getMessage() == null ? e.toString() : e.getMessage();
-        return e.getCause() instanceof SQLException first ? text + "; caused by: " + describe(first) : text;
+        if (!(e.getCause() instanceof SQLException first)) {
+            return text;
+        }
+        // Wrappers often repeat their cause's message, and the leader keeps only the start of the text.
+        String cause = describe(first);
+        return cause.startsWith(text) ? cause : text + "; caused by: " + cause;
     }
 
     /** Calls a resource on behalf of a caller that expects JDBC exceptions. */

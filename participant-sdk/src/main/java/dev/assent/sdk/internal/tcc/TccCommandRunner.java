@@ -155,13 +155,13 @@ final class TccCommandRunner {
                 boolean isOutage =
                         e instanceof SQLException && outages.failed(ref.branch().resource(), e);
                 LOG.atLevel(isDue && !isOutage ? Level.WARN : Level.DEBUG)
+                        .setCause(obey.attempt() == 1 || LOG.isDebugEnabled() ? e : null)
                         .log(
                                 "A TCC command failed and will be retried: branch={} command={} attempt={} error={}",
                                 ref,
                                 obey.command(),
                                 obey.attempt(),
                                 e.toString());
-                LOG.debug("Stack trace of the failed TCC command", e);
                 return new TccInput.Busy(ref, e.toString(), isTransient);
             }
         }

@@ -15,6 +15,7 @@ import dev.assent.sdk.OutcomeUnknownException;
 import dev.assent.sdk.ReturnAfter;
 import dev.assent.sdk.TransactionAbortedException;
 import dev.assent.sdk.internal.branch.BranchSpans;
+import dev.assent.sdk.internal.branch.OutageLog;
 import dev.assent.sdk.internal.concurrent.MonotonicClock;
 import dev.assent.sdk.internal.concurrent.Timers;
 import dev.assent.sdk.internal.context.CallSite;
@@ -347,7 +348,12 @@ public final class TransactionCompleter {
     /** Rolls back a transaction whose work threw an exception. */
     CompletableFuture<CompletionResult> abortAfterFailure(DefaultGlobalTransaction transaction, Throwable failure) {
         TransactionContext scope = transaction.scope();
-        warnIfEmpty(scope);
+        // Work that could not connect to its database is expected to have no branch.
+        if (DatabaseErrors.origin(failure)
+                .filter(OutageLog::isConnectionFailure)
+                .isEmpty()) {
+            warnIfEmpty(scope);
+        }
         Optional<AbortCause> reply = abortCauseIn(failure, scope.xid());
         if (reply.isPresent()) {
             return abort(transaction, reply.get());

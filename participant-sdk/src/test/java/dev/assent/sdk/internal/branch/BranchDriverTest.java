@@ -146,6 +146,25 @@ class BranchDriverTest {
         }
     }
 
+    // The leader keeps only the start of the text, so a repeated message would displace the root cause.
+    @Test
+    void reportedFailureDoesNotRepeatTheMessageOfAWrappedException() throws Exception {
+        Resource database = mock(Resource.class);
+        when(database.name()).thenReturn(RESOURCE);
+        SQLException timeout = new SQLException("pool timeout", new SQLException("refused", "08001"));
+        when(database.commitPrepared(any())).thenThrow(new SQLException(timeout.getMessage(), timeout));
+        BranchSteps steps = new BranchSteps(
+                Map.of(RESOURCE, database),
+                TccBranchHandler.NONE,
+                Duration.ofSeconds(5),
+                FaultHook.NONE,
+                new RecoveryThrottle(System::nanoTime));
+
+        assertThat(steps.commitPrepared(OTHER).toString())
+                .containsOnlyOnce("pool timeout")
+                .contains("refused");
+    }
+
     // Otherwise an operator cannot see whether a restarted service has resolved its branches.
     @Test
     void recoveredBranchOfEarlierIncarnationIsLogged() throws Exception {

@@ -1,5 +1,6 @@
 package dev.assent.coordinator.api;
 
+import dev.assent.api.BranchId;
 import dev.assent.api.ResourceName;
 import dev.assent.protocol.AbortCause;
 import dev.assent.protocol.AbortText;
@@ -63,7 +64,7 @@ record Explanation(String text, String advice) {
                 new Explanation(
                         "Waits for a quorum of its branches to accept the three-phase commit.",
                         isLate ? "Start the services and databases of " + resources(view.branches()) + "." : "");
-            case "COMMITTING", "ENDING", "COMMITTED" -> new Explanation("Committed, and no branch is pending.", "");
+            case "COMMITTING", "ENDING", "COMMITTED" -> committed(view);
             case "ABORTING", "ABORTED" ->
                 view.cause()
                         .map(Explanation::aborted)
@@ -79,6 +80,21 @@ record Explanation(String text, String advice) {
                         "The coordinator has received no message about this transaction.",
                         "Check the ID. A transaction appears when its first branch enlists.");
         };
+    }
+
+    /** Names an abandoned TCC branch even after its service has acknowledged the abandonment. */
+    private static Explanation committed(TransactionView view) {
+        return view.history().stream()
+                .flatMap(history -> history.events().stream())
+                .filter(event -> event.step() == TransactionView.Step.ABANDONED)
+                .flatMap(event -> event.branch().stream())
+                .filter(BranchId::isTcc)
+                .findFirst()
+                .map(branch -> new Explanation(
+                        "Committed, but an operator abandoned its branch in " + branch.resource()
+                                + ", so its Confirm may not have run.",
+                        "Check the reservation in " + branch.resource() + ", and correct it if it remains."))
+                .orElse(new Explanation("Committed, and no branch is pending.", ""));
     }
 
     private static Explanation aborted(AbortCause cause) {

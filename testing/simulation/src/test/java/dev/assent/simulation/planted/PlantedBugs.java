@@ -104,16 +104,13 @@ final class PlantedBugs {
     }
 
     private static Search recordSeed(PlantedBug bug) {
-        Search search = search(bug, "from 1 for 60 s");
+        Search search = search(bug, "from 1 for 600 s");
         if (search.found().isEmpty()) {
             return search;
         }
         String seed = search.found().substring(0, search.found().indexOf(' ', "seed ".length()));
         rewrite(bug, "with: " + bug.with(), "with: " + seed);
-        return new Search(
-                new PlantedBug(bug.name(), bug.chapter(), bug.tool(), seed, "", bug.patches()),
-                search.found(),
-                search.millis());
+        return search(new PlantedBug(bug.name(), bug.chapter(), bug.tool(), seed, "", bug.patches()));
     }
 
     private static void rewrite(PlantedBug bug, String line, String by) {

@@ -70,9 +70,12 @@ class PlantedBugsTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("bugs")
     void isFound(PlantedBug bug) {
-        boolean isFresh = "search".equals(MODE)
+        boolean maySearch = "search".equals(MODE)
                 && (bug.tool().equals("simulator") || !bug.by().isEmpty());
-        PlantedBugs.Search search = isFresh ? PlantedBugs.record(bug) : PlantedBugs.search(bug);
+        PlantedBugs.Search search = PlantedBugs.search(bug);
+        if (maySearch && search.found().isEmpty()) {
+            search = PlantedBugs.record(bug);
+        }
         assertThat(search.found())
                 .as("%s, which the %s must find with '%s'", bug, bug.tool(), bug.with())
                 .isNotEmpty();

@@ -31,6 +31,7 @@ final class SharedClusterExtension extends ClusterExtension {
     }
 
     private static LocalCluster start(int nodes) {
+        TestServices.silenceRaft();
         try {
             Path directory = Files.createTempDirectory("assent-cluster-");
             LocalCluster cluster = LocalCluster.start(directory, nodes, 1, UnaryOperator.identity());

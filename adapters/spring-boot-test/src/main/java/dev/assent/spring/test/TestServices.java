@@ -7,6 +7,9 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggerConfiguration;
+import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.MapPropertySource;
@@ -53,7 +56,25 @@ public final class TestServices implements AutoCloseable {
         return "http://127.0.0.1:" + application.getEnvironment().getRequiredProperty("local.server.port");
     }
 
+    /**
+     * Hides the hundreds of lines that Apache Ratis logs when nodes start and stop, unless the user has set a level. Each
+     * application that starts resets the levels.
+     */
+    static void silenceRaft() {
+        String logger = "org.apache.ratis";
+        LoggingSystem logging = LoggingSystem.get(TestServices.class.getClassLoader());
+        try {
+            LoggerConfiguration configured = logging.getLoggerConfiguration(logger);
+            if (configured == null || configured.getConfiguredLevel() == null) {
+                logging.setLogLevel(logger, LogLevel.WARN);
+            }
+        } catch (UnsupportedOperationException expected) {
+            // The application manages its logging without Spring Boot.
+        }
+    }
+
     static void connect(ConfigurableApplicationContext context, LocalCluster cluster) {
+        silenceRaft();
         Map<String, Object> properties = Map.of("assent.coordinators", cluster.addresses(), "assent.development", true);
         context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("assentTest", properties));
     }

@@ -5,6 +5,8 @@ import static dev.assent.simulation.simulator.ScriptedShard.P;
 import static dev.assent.simulation.simulator.ScriptedShard.TERM;
 
 import dev.assent.api.TransactionId;
+import dev.assent.protocol.access.AuditedAction;
+import dev.assent.protocol.access.Identity;
 import dev.assent.protocol.coordinator.Effect;
 import dev.assent.protocol.coordinator.HeuristicKind;
 import dev.assent.protocol.coordinator.Input;
@@ -66,8 +68,14 @@ final class ShardScripts {
             case "IdRangeRequested" -> shard.receive(I, new Notice.IdRangeRequested());
             case "IdRangeReturned" -> shard.receive(I, new Notice.IdRangeReturned(IdRange.of(xid)));
             case "LeaderStarted" -> started(shard, variant);
-            case "ClusterCreated", "CommitDecided", "Ended", "Forgotten", "HeuristicFound", "Abandoned", "Settled" ->
-                shard.applied(shard.core.isReady() ? TERM : 1, record(xid, input));
+            case "ClusterCreated",
+                    "CommitDecided",
+                    "Ended",
+                    "Forgotten",
+                    "HeuristicFound",
+                    "Abandoned",
+                    "Settled",
+                    "Audited" -> shard.applied(shard.core.isReady() ? TERM : 1, record(xid, input));
             case "Enlist", "Voted", "DecisionQueried", "Reported", "RowQueried" ->
                 shard.receive(P, TransactionScripts.notice(xid, input, ""));
             default -> shard.asked(TransactionScripts.request(xid, input));
@@ -93,6 +101,7 @@ final class ShardScripts {
             case "HeuristicFound" -> ScriptedShard.heuristic(xid, HeuristicKind.ROLLED_BACK);
             case "Abandoned" -> new LogRecord.Abandoned(xid, ScriptedShard.A, "ops", "gone");
             case "Settled" -> new LogRecord.Settled(xid, ScriptedShard.A, "ops", "looked");
+            case "Audited" -> new LogRecord.Audited(1, new Identity("ops"), new AuditedAction("transfer", "n2", ""));
             default -> throw new AssertionError("No sample record for " + name);
         };
     }

@@ -166,6 +166,7 @@ final class TransactionScripts {
             case "Rollback" -> new Request.Rollback(xid, ScriptedShard.ROLLED_BACK);
             case "OutcomeQuery" -> new Request.OutcomeQuery(xid);
             case "Retry" -> new Request.Retry(xid);
+            case "Audit" -> new Request.Audit();
             case "Abandon" -> new Request.Abandon(xid, B, "ops", "gone");
             case "Settle" -> new Request.Settle(xid, B, "ops", "looked");
             default -> throw new AssertionError("No sample request for " + name);

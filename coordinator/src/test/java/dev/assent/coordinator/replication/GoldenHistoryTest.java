@@ -40,7 +40,7 @@ class GoldenHistoryTest {
 
     @Test
     void everyRecordKeepsItsEffectOnTheState() throws IOException {
-        samples();
+        samples(false);
         commits();
         tccBranches();
         preCommits();
@@ -48,6 +48,8 @@ class GoldenHistoryTest {
         for (Entry entry : List.copyOf(entries)) {
             apply("late ", 9, entry.record());
         }
+        // Newer kinds of records come last, so that the earlier lines stay the same.
+        samples(true);
 
         if ("update".equals(System.getProperty("golden"))) {
             Files.write(FILE, lines);
@@ -55,9 +57,11 @@ class GoldenHistoryTest {
         assertThat(lines).isEqualTo(Files.readAllLines(FILE));
     }
 
-    private void samples() {
+    private void samples(boolean isAudit) {
         SampleRecords.batches()
-                .forEach((name, batch) -> batch.records().forEach(record -> log("mixed".equals(name) ? 5 : 4, record)));
+                .forEach((name, batch) -> batch.records().stream()
+                        .filter(record -> record instanceof LogRecord.Audited == isAudit)
+                        .forEach(record -> log("mixed".equals(name) ? 5 : 4, record)));
     }
 
     private void commits() {

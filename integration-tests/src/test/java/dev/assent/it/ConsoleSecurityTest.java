@@ -29,9 +29,9 @@ class ConsoleSecurityTest {
     private static final String SCRIPT = "\"><script>alert(1)</script>";
 
     private final TlsCluster cluster;
-    
-@SuppressWarnings("NullAway.Init")
-private Console console;
+
+    @SuppressWarnings("NullAway.Init")
+    private Console console;
 
     private String host = "";
     private String cookie = "";
@@ -103,6 +103,24 @@ private Console console;
             assertThat(get(page)).as(page).contains("&lt;script&gt;").doesNotContain("<script>");
         }
         assertThat(get("/audit")).contains("spiffe://shop/user/ann");
+    }
+
+    /** A browser sends a cookie to every port of the host, but only below the cookie's path. */
+    @Test
+    void cookieIsLimitedToASecretPath_T14() throws IOException {
+        start("user/ann", "127.0.0.1");
+        String login = get("/?" + URI.create(console.url()).getRawQuery());
+        String home = find("Path=(/[\\w-]{32}/);", login);
+        assertThat(find("(?i)location: (\\S+)", login)).isEqualTo(home);
+        assertThat(get("/") + console.url()).doesNotContain(home);
+        assertThat(get(home)).startsWith("HTTP/1.1 401");
+
+        logIn();
+        for (String page :
+                List.of("", "transactions", "transaction?xid=" + xid, "services", "action?do=rollback&xid=" + xid)) {
+            assertThat(get(home + page)).startsWith("HTTP/1.1 200").doesNotContain("=\"/t", "href=\"/", "action=\"/");
+        }
+        assertThat(get(home + "console.js")).startsWith("HTTP/1.1 200");
     }
 
     @Test

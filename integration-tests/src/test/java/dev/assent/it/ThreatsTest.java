@@ -75,8 +75,7 @@ import org.slf4j.LoggerFactory;
 @ExtendWith(TlsCluster.Shared.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ThreatsTest {
-    private static final TransactionOptions PATIENT =
-            TransactionOptions.timeout(TlsCluster.TIMEOUT.multipliedBy(3));
+    private static final TransactionOptions PATIENT = TransactionOptions.timeout(TlsCluster.TIMEOUT.multipliedBy(3));
     private static final String TOKEN = "assent-token";
 
     private final AtomicLong ids = new AtomicLong();
@@ -340,6 +339,30 @@ class ThreatsTest {
         assertThat(orders.awaitCompletion(xid, TlsCluster.TIMEOUT)).contains(Outcome.COMMITTED);
         assertThat(ordersDb.committedIds()).contains(id).doesNotContain("forged");
         assertThat(paymentsDb.committedIds()).contains(id).doesNotContain("forged");
+    }
+
+    @Test
+    void ownerCannotBeMadeToAbortItsUnusedId_T5() throws Exception {
+        TransactionId unused = next(assertCommitsDespite((xid, branch) -> {}), 1);
+        Map<String, String> forged = Map.of(
+                "assent-xid",
+                unused.toString(),
+                TOKEN,
+                "0000000000000001",
+                "assent-call",
+                "1",
+                "assent-remaining-millis",
+                "60000");
+
+        assertThat(serve(orders, forged, new HashMap<>(), () -> {
+                    Ledger.write(orders.dataSource("orders-db"), "forged");
+                    throw new SQLException("the attacker's input is invalid");
+                }))
+                .isNotEqualTo(200);
+        // A completion callback of such a call causes this query.
+        assertThat(orders.outcome(unused)).isEmpty();
+
+        assertThat(assertCommitsDespite((xid, branch) -> {})).isEqualTo(unused);
     }
 
     @Test

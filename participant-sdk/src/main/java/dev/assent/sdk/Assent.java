@@ -235,9 +235,9 @@ public interface Assent extends AutoCloseable {
      * Returns the outcome of a transaction that any process began. If this instance has requested the commit or
      * rollback, waits for the answer to that request.
      *
-     * <p>Query only transactions that should have ended. If the transaction has not used a resource yet, the query
-     * aborts it: the cluster does not know the transaction, reports it as aborted, and must keep that answer true. The
-     * query does not affect any other transaction.
+     * <p>Query only transactions that should have ended. The cluster does not know a transaction that has not used a
+     * resource yet. With TLS, it reports that transaction as undecided. Without TLS, it reports it as aborted, and
+     * aborts it to keep that answer true. The query does not affect any other transaction.
      *
      * @return the outcome, or empty if the transaction is not decided yet
      * @throws OutcomeUnknownException if no coordinator answered in time, or the cluster no longer retains the outcome

@@ -156,10 +156,7 @@ public final class Console implements AutoCloseable {
                 int status = e.exitCode() == ExitCode.UNREACHABLE ? 503 : e.exitCode() == ExitCode.USAGE ? 400 : 409;
                 render(exchange, status, error(e.problem()).with("live", status == 503 && isGet(exchange)));
             } catch (RuntimeException e) {
-                LOG.error(
-                        "Could not render a console page: path={}",
-                        exchange.getRequestURI().getRawPath(),
-                        e);
+                LOG.error("Could not render a console page: path={}", pathOf(exchange), e);
                 render(
                         exchange,
                         500,
@@ -170,7 +167,7 @@ public final class Console implements AutoCloseable {
 
     private void route(HttpExchange exchange) throws IOException {
         Headers request = exchange.getRequestHeaders();
-        String path = String.valueOf(exchange.getRequestURI().getRawPath());
+        String path = pathOf(exchange);
         if (!guard.isOwnHost(request)) {
             send(exchange, 403, "text/plain", "Unknown host name. To allow it, start the console with --host-name.\n");
             return;
@@ -180,7 +177,7 @@ public final class Console implements AutoCloseable {
         if (assetType != null) {
             send(exchange, 200, assetType, resource(path.substring(1)));
         } else if (query.containsKey("token") && logIn(exchange, query.getOrDefault("token", ""))) {
-            redirect(exchange, "/");
+            redirect(exchange, guard.home());
         } else if (!guard.isLoggedIn(request)) {
             send(exchange, 401, "text/html", html(Model.page("login", "Sign in")));
         } else if (path.equals("/action") && isReadOnly) {
@@ -201,6 +198,10 @@ public final class Console implements AutoCloseable {
         } else {
             send(exchange, 403, "text/plain", "Only the console's own pages may send actions.\n");
         }
+    }
+
+    private String pathOf(HttpExchange exchange) {
+        return guard.belowHome(String.valueOf(exchange.getRequestURI().getRawPath()));
     }
 
     private static boolean isGet(HttpExchange exchange) {
@@ -242,7 +243,7 @@ public final class Console implements AutoCloseable {
     }
 
     private void render(HttpExchange exchange, int status, Model page) throws IOException {
-        String path = String.valueOf(exchange.getRequestURI().getRawPath());
+        String path = pathOf(exchange);
         String section = path.equals("/transaction") || path.equals("/action") ? "/transactions" : path;
         List<Model> menu = List.of(
                 menuItem("Overview", "/", section),
@@ -254,7 +255,7 @@ public final class Console implements AutoCloseable {
     }
 
     private static Model menuItem(String label, String path, String current) {
-        return Model.of("label", label).with("href", path).with("current", path.equals(current));
+        return Model.of("label", label).with("href", "." + path).with("current", path.equals(current));
     }
 
     private String html(Model page) {

@@ -21,6 +21,7 @@ final class ConsoleGuard {
     private final Set<String> hostNames;
     private final boolean needsLogin;
     private final String cookie;
+    private final String home = "/" + secret() + "/";
     private String token = secret();
 
     /** @param port distinguishes the cookies of several consoles, because browsers ignore the port of a cookie */
@@ -54,18 +55,32 @@ final class ConsoleGuard {
                         .anyMatch(sent -> isEqual(sent.strip(), cookie));
     }
 
+    /**
+     * Returns the path of the first page after a login. Browsers send a cookie to every port of a host, but only below
+     * its path, which other local servers cannot guess. All links must therefore be relative.
+     */
+    String home() {
+        return home;
+    }
+
+    /** Returns the path without the secret prefix, if it has that. */
+    String belowHome(String path) {
+        boolean isBelow = path.length() >= home.length() && isEqual(path.substring(0, home.length()), home);
+        return isBelow ? path.substring(home.length() - 1) : path;
+    }
+
     /** Returns the path that a browser must open first. It changes with each login. */
     synchronized String loginPath() {
         return needsLogin ? "/?token=" + token : "/";
     }
 
-    /** Exchanges the token for a {@code Set-Cookie} value, once. The browser's history then holds nothing of value. */
+    /** Exchanges the token for a {@code Set-Cookie} value, once. The browser's history then permits no login. */
     synchronized Optional<String> logIn(String sent) {
         if (!needsLogin || !isEqual(sent, token)) {
             return Optional.empty();
         }
         token = secret();
-        return Optional.of(cookie + "; Path=/; HttpOnly; SameSite=Strict");
+        return Optional.of(cookie + "; Path=" + home + "; HttpOnly; SameSite=Strict");
     }
 
     private static boolean isEqual(String sent, String secret) {

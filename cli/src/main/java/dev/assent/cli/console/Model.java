@@ -42,6 +42,6 @@ final class Model extends HashMap<String, Object> {
     static String link(String path, Map<String, String> query) {
         return query.entrySet().stream()
                 .map(it -> it.getKey() + "=" + URLEncoder.encode(it.getValue(), StandardCharsets.UTF_8))
-                .collect(Collectors.joining("&", path + (query.isEmpty() ? "" : "?"), ""));
+                .collect(Collectors.joining("&", "." + path + (query.isEmpty() ? "" : "?"), ""));
     }
 }

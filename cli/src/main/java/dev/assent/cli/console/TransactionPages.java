@@ -81,7 +81,7 @@ final class TransactionPages {
     }
 
     private static Model tab(String label, String query, boolean isCurrent) {
-        return Model.of("label", label).with("href", "/transactions" + query).with("current", isCurrent);
+        return Model.of("label", label).with("href", "./transactions" + query).with("current", isCurrent);
     }
 
     private static List<Model> options(List<String> names, String chosen) {

@@ -6,6 +6,7 @@ import static dev.assent.protocol.coordinator.TransactionStepContext.refuse;
 import dev.assent.api.AbortReason;
 import dev.assent.api.BranchId;
 import dev.assent.api.InstanceId;
+import dev.assent.api.ResourceName;
 import dev.assent.api.TransactionId;
 import dev.assent.protocol.AbortCause;
 import dev.assent.protocol.access.Caller;
@@ -40,6 +41,9 @@ final class AccessGate {
 
     /** Above this many, the resource gets no new branches, each of which could add a finding. */
     static final int MAX_FINDINGS = 10_000;
+
+    /** The number of transactions with failing Cancels that a resource may have listed, however busy the shard is. */
+    private static final int RESERVED_CANCELS = 32;
 
     private final ShardIdentity shard;
     private final LeaderState leader;
@@ -87,10 +91,8 @@ final class AccessGate {
                 || (request instanceof Request.Rollback rollback
                         && !rollback.cause().isOperatorRollback());
         if (request instanceof Request.OutcomeQuery query) {
-            // The query would close the number.
-            return isUnopened(query.xid()) && isStranger(query.xid(), caller)
-                    ? Optional.of(new Answer.Pending())
-                    : Optional.empty();
+            // The query would close the number. Even its owner may be serving a stranger's call with a guessed ID.
+            return isUnopened(query.xid()) ? Optional.of(new Answer.Pending()) : Optional.empty();
         } else if (!isCompletion && !(request instanceof Request.Begin)) {
             return caller.has(Role.OPERATOR) ? Optional.empty() : denied(caller, "is not an operator");
         } else if (xid.isEmpty()) {
@@ -154,8 +156,27 @@ final class AccessGate {
         // An instance is also anonymous once its session has ended, and its last message can arrive after that.
         boolean isAnonymous = context.instances().callerOf(from).identity().isAnonymous();
         if (isAnonymous ? shard.secret().isNone() : admits(from, notice)) {
-            new NoticeHandler(shard, leader).on(from, notice, context, out);
+            new NoticeHandler(shard, leader).on(from, notice, isAnonymous ? context : contextFor(notice), out);
         }
+    }
+
+    /**
+     * Decides for each resource whether the report of a failing Cancel may add a branch. The sender can invent that
+     * branch and then report a finding for it, so the quota of findings applies.
+     */
+    private TransactionStepContext contextFor(Notice notice) {
+        if (!(notice instanceof Notice.Reported reported && isFailure(reported))) {
+            return context;
+        }
+        ResourceName resource = reported.branch().resource();
+        boolean hasReserve =
+                !leader.isFull() && leader.transactions().memory().ownerlessOf(resource) < RESERVED_CANCELS;
+        return context.withRoom(
+                (context.hasRoom() || hasReserve) && context.state().heuristicsCount(resource) < MAX_REPORTED_FINDINGS);
+    }
+
+    private static boolean isFailure(Notice.Reported reported) {
+        return reported.report() == BranchReport.BUSY || reported.report() == BranchReport.NOT_MINE;
     }
 
     private boolean admits(InstanceId from, Notice notice) {
@@ -182,14 +203,12 @@ final class AccessGate {
 
     /**
      * Requires that the instance serves the branch's resource. That the branch's ID names the instance proves nothing,
-     * because the sender chose it. Also keeps the message from closing a number that its owner has yet to use.
+     * because the sender chose it. Also keeps the message, which has no token, from closing an unused number.
      */
     private boolean admits(InstanceId from, TransactionId xid, BranchId branch, Optional<Effect> ifUnopened) {
         if (!context.instances().serves(from, branch.resource()) || namesOutsider(from, branch)) {
             return false;
-        } else if (!isMisrouted(xid)
-                && isUnopened(xid)
-                && isStranger(xid, context.instances().callerOf(from))) {
+        } else if (!isMisrouted(xid) && isUnopened(xid)) {
             ifUnopened.ifPresent(out::add);
             return false;
         }
@@ -207,8 +226,7 @@ final class AccessGate {
     /** Returns whether the report of a failing Cancel would add a branch that never showed the token. */
     private boolean wouldAddBranch(Notice.Reported reported) {
         TransactionTable.Entry entry = leader.transactions().find(reported.xid());
-        boolean isFailure = reported.report() == BranchReport.BUSY || reported.report() == BranchReport.NOT_MINE;
-        return isFailure
+        return isFailure(reported)
                 && entry != null
                 && entry.identity().isPresent()
                 && entry.transaction() instanceof Transaction.Aborting aborting

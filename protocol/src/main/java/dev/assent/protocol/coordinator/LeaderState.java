@@ -320,7 +320,7 @@ final class LeaderState {
 
     /**
      * Returns whether usage is below a tenth of the limits. Only then may aborted transactions stay for their failing
-     * Cancels.
+     * Cancels, apart from the reserve that {@link AccessGate} gives each resource.
      */
     boolean hasRoom() {
         return transactions.size() < settings.maxTransactions() / 10

@@ -78,10 +78,15 @@ final class MemoryAccounting {
         int sum = transactionsByIdentity.getOrDefault(caller.identity(), 0);
         if (!ownerlessByResource.isEmpty()) {
             for (ResourceName resource : caller.resources()) {
-                sum += ownerlessByResource.getOrDefault(resource, 0);
+                sum += ownerlessOf(resource);
             }
         }
         return sum;
+    }
+
+    /** Returns the number of transactions without a known owner that wait for the resource. */
+    int ownerlessOf(ResourceName resource) {
+        return ownerlessByResource.getOrDefault(resource, 0);
     }
 
     /** Counts a transaction of the identity in or out. */

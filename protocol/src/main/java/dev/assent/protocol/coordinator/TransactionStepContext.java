@@ -37,6 +37,10 @@ record TransactionStepContext(
         long nowNanos) {
     private static final int SPREAD = 1 << 20;
 
+    TransactionStepContext withRoom(boolean isAvailable) {
+        return new TransactionStepContext(settings, state, instances, history, term, isAvailable, nowNanos);
+    }
+
     /** Returns COMMITTED, unless a heuristic or an abandoned branch overrides it. */
     Answer committed(TransactionId xid, List<BranchId> unacknowledged) {
         return heuristicOr(xid, new Answer.Committed(unacknowledged));

@@ -133,6 +133,49 @@ class AccessGateTest {
         notice(from, new Notice.Reported(Names.xid(TERM - 1, 0), branch, report), 0);
     }
 
+    private List<Effect> reportCancel(InstanceId from, String resource, int seq, BranchReport report) {
+        BranchId branch = Names.branch(resource, from, BranchId.FIRST_TCC_NUMBER);
+        return notice(from, new Notice.Reported(Names.xid(TERM - 1, seq), branch, report), 0);
+    }
+
+    @Test
+    void inventedCancelsDoNotBypassTheQuotaOfFindings() {
+        InstanceId liar = connect("b", 1);
+
+        for (int seq = 0; seq < AccessGate.MAX_REPORTED_FINDINGS + 10; seq++) {
+            reportCancel(liar, "b", seq, BranchReport.BUSY);
+            apply(reportCancel(liar, "b", seq, BranchReport.FOUND_COMMITTED));
+        }
+
+        assertThat(state.heuristicsCount()).isEqualTo(AccessGate.MAX_REPORTED_FINDINGS);
+    }
+
+    @Test
+    void fillingATenthOfTheShardDoesNotHideFailingCancelsOfOthers() {
+        int tenth = ShardSettings.DEFAULTS.maxTransactions() / 10;
+        IntStream.range(0, tenth).forEach(i -> begin("b", Optional.empty()));
+        InstanceId honest = connect("a", 1);
+
+        IntStream.range(0, 100).forEach(seq -> reportCancel(honest, "a", seq, BranchReport.BUSY));
+
+        assertThat(core.transactionCount() - tenth).isEqualTo(32);
+    }
+
+    /** The owner sends these messages when it serves a stranger's call with a guessed ID. */
+    @Test
+    void messageWithoutATokenDoesNotCloseTheSendersOwnUnusedId() {
+        InstanceId owner = connect("a", 1);
+        notice(owner, new Notice.IdRangeRequested(), 0);
+        TransactionId queried = Names.xid(TERM, 0);
+        TransactionId vetoed = Names.xid(TERM, 1);
+
+        core.on(new Input.RequestReceived(ID, new Request.OutcomeQuery(queried), "", caller("a"), Optional.empty()), 0);
+        notice(owner, new Notice.Voted(vetoed, Names.branch("a", owner, 1), Vote.no("failed"), 1), 0);
+
+        assertThat(List.of(begin("a", Optional.of(queried)), begin("a", Optional.of(vetoed))))
+                .hasOnlyElementsOfType(Answer.Begun.class);
+    }
+
     @Test
     void branchCannotDirectCommandsAtAnotherService() {
         InstanceId victim = connect("a", 1);

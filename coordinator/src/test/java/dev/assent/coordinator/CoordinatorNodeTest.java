@@ -366,7 +366,6 @@ class CoordinatorNodeTest {
             CompletableFuture<String> fatal = new CompletableFuture<>();
             NodeConfig config = cluster.configs.get(0);
             cluster.start(config, NodeHooks.of(fatal::complete));
-            Path file = Files.writeString(config.node().dataDirectory(), "not a directory");
             try (ServerSocket taken = new ServerSocket(config.node().raftPort(), 1, InetAddress.getLoopbackAddress())) {
                 assertThat(taken.isBound()).isTrue();
                 assertThatThrownBy(cluster::initialize)

@@ -192,6 +192,10 @@ final class AccessGate {
             return admits(from, it.xid(), it.branch(), Optional.empty()) && !wouldAddBranch(it);
         } else if (notice instanceof Notice.DecisionQueried it) {
             Effect pending = answer(from, it.xid(), it.branch(), Command.Verdict.PENDING);
+            if (isOutsideThreePhaseCommit(it.xid(), it.branch())) {
+                out.add(pending);
+                return false;
+            }
             return admits(from, it.xid(), it.branch(), Optional.of(pending));
         } else if (notice instanceof Notice.RowQueried it) {
             Effect pending = new Send(from, new Command.RowAnswer(it.xid(), it.branch(), Command.RowVerdict.PENDING));
@@ -213,6 +217,12 @@ final class AccessGate {
             return false;
         }
         return true;
+    }
+
+    /** Returns whether other branches are deciding the transaction. The answer to their queries may contain tickets. */
+    private boolean isOutsideThreePhaseCommit(TransactionId xid, BranchId branch) {
+        return leader.transactions().get(xid).orElse(null) instanceof ThreePhaseTransaction.PreCommitting undecided
+                && !undecided.acceptors().contains(branch);
     }
 
     /** Returns whether the ID names an instance of another service, which would receive the branch's commands and costs. */

@@ -16,9 +16,12 @@ import dev.assent.protocol.access.Identity;
 import dev.assent.protocol.access.Role;
 import dev.assent.protocol.rpc.Answer;
 import dev.assent.protocol.rpc.BranchReport;
+import dev.assent.protocol.rpc.Command;
 import dev.assent.protocol.rpc.JoinKey;
 import dev.assent.protocol.rpc.Notice;
 import dev.assent.protocol.rpc.Request;
+import dev.assent.protocol.threephase.AcceptorAnswer;
+import dev.assent.protocol.threephase.Proposal;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -233,6 +236,28 @@ class AccessGateTest {
 
         xids.forEach(xid -> notice(silent.instance(), new Notice.Reported(xid, silent, BranchReport.DONE), 0));
         assertThat(begin("b", Optional.empty())).isInstanceOf(Answer.Begun.class);
+    }
+
+    /** The node adds the tickets of all branches to a Terminate command. */
+    @Test
+    void strangerCannotObtainTheTicketsOfAThreePhaseCommit() {
+        BranchId first = Names.branch("a", connect("a", 1), 1);
+        BranchId second = Names.branch("b", connect("b", 1), 1);
+        BranchId invented = Names.branch("c", connect("c", 1), 1);
+        TransactionId xid = Names.xid(TERM, 0);
+        state.apply(TERM, new LogRecord.PreCommitStarted(xid, List.of(first, second)));
+        LogRecord started =
+                ((Effect.Append) core.on(new Input.LeadershipWon(), 0).get(0)).record();
+        core.on(new Input.Applied(TERM + 1, started, state.apply(TERM + 1, started)), 0);
+        AcceptorAnswer outbid = new AcceptorAnswer.Outbid(Proposal.FIRST + 1, Optional.empty());
+        notice(first.instance(), new Notice.AcceptorAnswered(xid, first, outbid), 0);
+
+        assertThat(notice(second.instance(), new Notice.DecisionQueried(xid, second), 0))
+                .containsExactly(
+                        new Effect.Send(second.instance(), new Command.Terminate(xid, second, List.of(first, second))));
+        assertThat(notice(invented.instance(), new Notice.DecisionQueried(xid, invented), 0))
+                .containsExactly(new Effect.Send(
+                        invented.instance(), new Command.BranchAnswer(xid, invented, Command.Verdict.PENDING)));
     }
 
     @Test

@@ -14,8 +14,8 @@ import dev.assent.sdk.internal.runtime.AssentRuntime;
 import dev.assent.sdk.internal.runtime.ClusterConnector;
 import dev.assent.sdk.internal.runtime.GuardedObserver;
 import dev.assent.sdk.internal.runtime.ResourceRegistry;
-import dev.assent.sdk.internal.runtime.RuntimeConfig.NamedDataSource;
 import dev.assent.sdk.internal.runtime.RuntimeConfig;
+import dev.assent.sdk.internal.runtime.RuntimeConfig.NamedDataSource;
 import dev.assent.sdk.internal.session.ClusterSession;
 import dev.assent.sdk.internal.session.GrpcVersionCheck;
 import dev.assent.sdk.internal.tcc.ContextValues;
@@ -185,7 +185,9 @@ public final class AssentBuilder {
         this.tls = Optional.of(() -> {
             try {
                 KeyStore.PrivateKeyEntry entry = own.call();
-                List<X509Certificate> chain = Arrays.stream(entry.getCertificateChain()).map(X509Certificate.class::cast).toList();
+                List<X509Certificate> chain = Arrays.stream(entry.getCertificateChain())
+                        .map(X509Certificate.class::cast)
+                        .toList();
                 return new TlsMaterial(chain, entry.getPrivateKey(), authorities.call());
             } catch (Exception e) {
                 throw new IOException(e.getMessage(), e);
@@ -445,7 +447,8 @@ public final class AssentBuilder {
         Optional<PeerNetwork.Config> peering = peering(addresses, problems);
         TransactionObserver guardedObserver = GuardedObserver.of(observer);
         return new RuntimeConfig(
-                service,
+                // Later checks derive names from this one, and must not report the same problem again.
+                NAME.matcher(service).matches() ? service : "invalid",
                 identity,
                 addresses,
                 List.copyOf(resources),

@@ -258,7 +258,9 @@ final class RunningNode {
         boolean moves = loops.get(shard).readyTerm() > 0
                 && !to.equals(raft.identity().node())
                 && membership.members(shard).members().containsKey(to);
-        return moves ? handover.transfer(shard, () -> membership.transfer(shard, to)) : membership.transfer(shard, to).thenApply(changed -> 0);
+        return moves
+                ? handover.transfer(shard, () -> membership.transfer(shard, to))
+                : membership.transfer(shard, to).thenApply(changed -> 0);
     }
 
     /** Drains the shards that this node leads and transfers them. Blocks for about two drain timeouts at most. */

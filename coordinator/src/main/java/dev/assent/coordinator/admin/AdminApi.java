@@ -203,7 +203,9 @@ public final class AdminApi extends AdminServiceGrpc.AdminServiceImplBase {
                 reply,
                 () -> membership
                         .transfer(request.getShard(), request.getTo())
-                        .thenApply(aborted -> TransferLeadershipResponse.newBuilder().setAborted(aborted).build()));
+                        .thenApply(aborted -> TransferLeadershipResponse.newBuilder()
+                                .setAborted(aborted)
+                                .build()));
     }
 
     @Override

@@ -21,7 +21,7 @@ public final class RpcErrors {
 
     private static final int MAX_DETAIL_BYTES = 1_000;
 
-private RpcErrors() {}
+    private RpcErrors() {}
 
     /**
      * Returns the status for a refusal from the core.
@@ -113,6 +113,8 @@ private RpcErrors() {}
     /** A detail may quote the request. It travels in a header, and clients reject large headers. */
     private static String truncated(String detail) {
         byte[] bytes = detail.getBytes(StandardCharsets.UTF_8);
-        return bytes.length <= MAX_DETAIL_BYTES ? detail : new String(bytes, 0, MAX_DETAIL_BYTES, StandardCharsets.UTF_8) + "…";
+        return bytes.length <= MAX_DETAIL_BYTES
+                ? detail
+                : new String(bytes, 0, MAX_DETAIL_BYTES, StandardCharsets.UTF_8) + "…";
     }
 }

@@ -45,12 +45,7 @@ public record NodeConfig(
         ConfigValues defaults = ConfigValues.defaults();
         return new NodeConfig(
                 cluster,
-                new NodeSettings(
-                        id,
-                        NodeSettings.LOOPBACK,
-                        self.clientPort(),
-                        self.raftPort(),
-                        dataDirectory),
+                new NodeSettings(id, NodeSettings.LOOPBACK, self.clientPort(), self.raftPort(), dataDirectory),
                 TransactionSettings.of(defaults),
                 SessionSettings.of(defaults),
                 OutcomeSettings.of(defaults),
@@ -97,7 +92,8 @@ public record NodeConfig(
                 raftPort,
                 node.dataDirectory(),
                 node.httpPort(),
-                node.logFormat(), node.drainTimeout()));
+                node.logFormat(),
+                node.drainTimeout()));
     }
 
     /** Returns a copy that serves metrics and the readiness probe on the port. */
@@ -109,7 +105,8 @@ public record NodeConfig(
                 node.raftPort(),
                 node.dataDirectory(),
                 Optional.of(port),
-                node.logFormat(), node.drainTimeout()));
+                node.logFormat(),
+                node.drainTimeout()));
     }
 
     private NodeConfig with(NodeSettings moved) {
@@ -118,7 +115,15 @@ public record NodeConfig(
 
     /** Returns a copy with the given drain timeout. */
     public NodeConfig withDrainTimeout(Duration timeout) {
-        return with(new NodeSettings(node.id(), node.listenHost(), node.clientPort(), node.raftPort(), node.dataDirectory(), node.httpPort(), node.logFormat(), timeout));
+        return with(new NodeSettings(
+                node.id(),
+                node.listenHost(),
+                node.clientPort(),
+                node.raftPort(),
+                node.dataDirectory(),
+                node.httpPort(),
+                node.logFormat(),
+                timeout));
     }
 
     /** Returns this node's member entry, which has its advertised addresses. */

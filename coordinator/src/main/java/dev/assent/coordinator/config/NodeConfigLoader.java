@@ -172,7 +172,9 @@ public final class NodeConfigLoader {
                 settings.find(ConfigKeys.CLIENT_PORT).orElse(self.clientPort()),
                 settings.find(ConfigKeys.RAFT_PORT).orElse(self.raftPort()),
                 resolved(settings.get(ConfigKeys.DATA_DIRECTORY)),
-settings.find(ConfigKeys.HTTP_PORT), settings.get(ConfigKeys.LOG_FORMAT), settings.get(ConfigKeys.DRAIN_TIMEOUT));
+                settings.find(ConfigKeys.HTTP_PORT),
+                settings.get(ConfigKeys.LOG_FORMAT),
+                settings.get(ConfigKeys.DRAIN_TIMEOUT));
         return new NodeConfig(
                 cluster,
                 node,

@@ -24,7 +24,8 @@ public record NodeSettings(
         int raftPort,
         Path dataDirectory,
         Optional<Integer> httpPort,
-        LogFormat logFormat, Duration drainTimeout) {
+        LogFormat logFormat,
+        Duration drainTimeout) {
     /** The default listen address, which keeps a new installation off the network. */
     public static final String LOOPBACK = "127.0.0.1";
 
@@ -39,6 +40,14 @@ public record NodeSettings(
 
     /** Creates settings without an HTTP port and with a text log. */
     public NodeSettings(NodeId id, String listenHost, int clientPort, int raftPort, Path dataDirectory) {
-        this(id, listenHost, clientPort, raftPort, dataDirectory, Optional.empty(), LogFormat.TEXT, ConfigValues.defaults().get(ConfigKeys.DRAIN_TIMEOUT));
+        this(
+                id,
+                listenHost,
+                clientPort,
+                raftPort,
+                dataDirectory,
+                Optional.empty(),
+                LogFormat.TEXT,
+                ConfigValues.defaults().get(ConfigKeys.DRAIN_TIMEOUT));
     }
 }

@@ -59,8 +59,7 @@ public final class HttpEndpoint implements AutoCloseable {
     /** The content type of Prometheus's text format, which also suits the other responses. */
     private static final String TEXT = "text/plain; version=0.0.4; charset=utf-8";
 
-    private final EventLoopGroup thread = new NioEventLoopGroup(
-            1, new DefaultThreadFactory("assent-http", true));
+    private final EventLoopGroup thread = new NioEventLoopGroup(1, new DefaultThreadFactory("assent-http", true));
     private final BooleanSupplier isReady;
     private final Supplier<String> metrics;
 

@@ -1,14 +1,13 @@
 package dev.assent.coordinator.replication;
 
-import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2ConnectionHandler;
-import java.util.Comparator;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Set;
 import dev.assent.coordinator.util.FileDescriptors;
 import dev.assent.proto.net.ConnectionAdmission;
 import java.net.SocketAddress;
+import java.util.Comparator;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.netty.channel.Channel;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandler.Sharable;
@@ -21,6 +20,7 @@ import org.apache.ratis.thirdparty.io.netty.channel.epoll.EpollEventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.epoll.EpollServerSocketChannel;
 import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioServerSocketChannel;
+import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2ConnectionHandler;
 import org.apache.ratis.thirdparty.io.netty.util.concurrent.DefaultThreadFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,7 +57,8 @@ final class RaftConnectionLimiter extends ChannelInboundHandlerAdapter implement
     private volatile @Nullable EventLoopGroup workers;
 
     RaftConnectionLimiter(int shards) {
-        this.maxCalls = Math.max((long) MIN_CALLS_PER_SHARD * shards, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CALL);
+        this.maxCalls = Math.max(
+                (long) MIN_CALLS_PER_SHARD * shards, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CALL);
     }
 
     ConnectionAdmission admission() {
@@ -128,11 +129,13 @@ final class RaftConnectionLimiter extends ChannelInboundHandlerAdapter implement
             }
             int active = http.connection().numActiveStreams();
             if (active != calls.get() && count(active) > maxCalls) {
-                guards.stream().max(Comparator.comparingInt(guard -> guard.calls.get())).ifPresent(largest -> {
-                    // Uncount it now, so that no further connection is closed for the same calls.
-                    largest.count(0);
-                    largest.close.run();
-                });
+                guards.stream()
+                        .max(Comparator.comparingInt(guard -> guard.calls.get()))
+                        .ifPresent(largest -> {
+                            // Uncount it now, so that no further connection is closed for the same calls.
+                            largest.count(0);
+                            largest.close.run();
+                        });
             }
         }
 

@@ -104,7 +104,8 @@ public final class RaftNode implements AutoCloseable {
                 .orElseThrow(() -> new ReplicationException("This node is not part of a cluster yet."));
         this.diskSpace = new DiskSpaceCheck(
                 storage.directory(), identity.shards() * settings.log().segmentBytes());
-        this.gate = new RaftPortGuard(identity.node(), identity.shards(), new ReplicaDurability(storage, diskSpace, this::gateway));
+        this.gate = new RaftPortGuard(
+                identity.node(), identity.shards(), new ReplicaDurability(storage, diskSpace, this::gateway));
         for (int shard = 0; shard < identity.shards(); shard++) {
             replicas.add(new ShardReplica(this, identity, shard));
         }

@@ -101,7 +101,7 @@ final class RaftPortGuard implements GrpcServices.Customizer, ServerInterceptor 
     private volatile boolean isOpen;
 
     RaftPortGuard(NodeId self, int shards, Disk disk) {
-this.connections = new RaftConnectionLimiter(shards);
+        this.connections = new RaftConnectionLimiter(shards);
         this.self = self.value();
         this.disk = disk;
     }

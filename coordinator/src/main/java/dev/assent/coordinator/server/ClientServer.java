@@ -47,7 +47,7 @@ public final class ClientServer {
     private static final Logger LOG = LoggerFactory.getLogger(ClientServer.class);
     private static final int MAX_MESSAGE_BYTES = 4 << 20;
     private static final int MAX_CALLS_PER_CONNECTION = 10_000;
-private static final int MAX_CALLS_PER_IDENTITY = 4_096;
+    private static final int MAX_CALLS_PER_IDENTITY = 4_096;
 
     /** Limits concurrent reflection calls. Tools send one at a time, and each response can take tens of kilobytes. */
     static final int MAX_REFLECTION_CALLS = 16;
@@ -101,7 +101,8 @@ private static final int MAX_CALLS_PER_IDENTITY = 4_096;
         InboundBufferLimiter.install(builder, budget);
         builder.callExecutor(new AdminExecutorSupplier(admin));
         certificates
-                .map(own -> new AuthorizationInterceptor(own, Math.max(1, Math.min(MAX_CALLS_PER_IDENTITY, budget.maxAccounts() / 2))))
+                .map(own -> new AuthorizationInterceptor(
+                        own, Math.max(1, Math.min(MAX_CALLS_PER_IDENTITY, budget.maxAccounts() / 2))))
                 .ifPresent(builder::intercept);
         services.forEach(builder::addService);
         builder.addService(healthChecks);

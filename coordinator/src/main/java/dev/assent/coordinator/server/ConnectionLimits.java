@@ -1,9 +1,7 @@
 package dev.assent.coordinator.server;
 
-import com.sun.management.UnixOperatingSystemMXBean;
 import dev.assent.coordinator.session.MemoryBudget;
 import dev.assent.coordinator.util.FileDescriptors;
-import java.lang.management.ManagementFactory;
 import java.time.Duration;
 
 /**
@@ -33,5 +31,4 @@ public record ConnectionLimits(int maxConnections, long heldBytes, Duration hand
         return new ConnectionLimits(
                 (int) Math.max(2, Math.min(maxConnections, Integer.MAX_VALUE)), share, HANDSHAKE, IDLE);
     }
-
-    }
+}

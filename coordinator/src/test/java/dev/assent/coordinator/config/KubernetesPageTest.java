@@ -32,9 +32,13 @@ class KubernetesPageTest {
                 directory.resolve("node.yaml"), settings.get("node.yaml").asString());
 
         assertThat(pods).isEqualTo(3);
-        Path access = Files.writeString(directory.resolve("access.yaml"), settings.get("access.yaml").asString());
-        assertThat(AccessPolicy.read(access).callerOf("spiffe://shop/node/assent")).isPresent();
-        assertThat(of(manifests, "StatefulSet").at("/spec/template/spec/containers/0/env").findValuesAsString("name"))
+        Path access = Files.writeString(
+                directory.resolve("access.yaml"), settings.get("access.yaml").asString());
+        assertThat(AccessPolicy.read(access).callerOf("spiffe://shop/node/assent"))
+                .isPresent();
+        assertThat(of(manifests, "StatefulSet")
+                        .at("/spec/template/spec/containers/0/env")
+                        .findValuesAsString("name"))
                 .containsAll(ConfigKeys.TLS.stream().map(ConfigKey::variable).toList());
         for (int pod = 0; pod < pods; pod++) {
             int number = pod;

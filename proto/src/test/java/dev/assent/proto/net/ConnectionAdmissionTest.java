@@ -7,17 +7,17 @@ import static dev.assent.proto.net.ConnectionAdmission.RATE_PER_ADDRESS;
 import static dev.assent.proto.net.ConnectionAdmission.TOTAL_RATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.charset.StandardCharsets;
 import java.lang.reflect.Proxy;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.security.PublicKey;
 import java.security.cert.Certificate;
-import javax.net.ssl.SSLSession;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.Test;
 
 class ConnectionAdmissionTest {

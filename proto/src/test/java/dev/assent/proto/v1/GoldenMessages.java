@@ -189,8 +189,8 @@ final class GoldenMessages {
         put(all, frame(Frame.Kind.BLOCK_WANTED).setShard(7));
         put(all, frame(Frame.Kind.BLOCK_RETURNED).setShard(7).setTerm(41).setSeq(87));
         put(all, frame(Frame.Kind.DRAINED).setShard(7).setTerm(41).setSeq(3).setCode(1));
-put(all, frame(Frame.Kind.DRAINING).setShard(7).setTerm(41).setSeq(3).setCode(1));
-put(all, branch(Frame.Kind.ENLIST).setMillis(MILLIS));
+        put(all, frame(Frame.Kind.DRAINING).setShard(7).setTerm(41).setSeq(3).setCode(1));
+        put(all, branch(Frame.Kind.ENLIST).setMillis(MILLIS));
         put(
                 all,
                 branch(Frame.Kind.VOTE)

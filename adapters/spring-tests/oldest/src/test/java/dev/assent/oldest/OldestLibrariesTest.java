@@ -21,7 +21,9 @@ class OldestLibrariesTest {
     void serviceCommits(@TempDir Path directory) {
         try (LocalCluster cluster = LocalCluster.start(directory, 1, 1, UnaryOperator.identity());
                 var context = SpringApplication.run(
-                        Application.class, "--spring.application.name=oldest", "--assent.coordinators=" + cluster.addresses())) {
+                        Application.class,
+                        "--spring.application.name=oldest",
+                        "--assent.coordinators=" + cluster.addresses())) {
             JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
             jdbc.execute("CREATE TABLE item (id INT)");
 

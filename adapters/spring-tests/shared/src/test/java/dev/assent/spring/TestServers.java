@@ -85,7 +85,7 @@ public final class TestServers {
                         "spring.application.name=" + name,
                         "assent.coordinators=" + cluster().addresses(),
                         "assent.begin-timeout=60s",
-"server.address=127.0.0.1",
+                        "server.address=127.0.0.1",
                         "server.port=0",
                         "spring.main.banner-mode=off",
                         "spring.flyway.enabled=false",

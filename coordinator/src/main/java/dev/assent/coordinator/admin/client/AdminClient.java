@@ -131,12 +131,13 @@ public final class AdminClient {
     }
 
     /** Transfers the leadership of a shard from this node, and returns how many transactions that aborted. Idempotent. */
-public int transferLeadership(int shard, NodeId to) {
+    public int transferLeadership(int shard, NodeId to) {
         return stub().transferLeadership(TransferLeadershipRequest.newBuilder()
-                .setShard(shard)
-                .setTo(to.value())
-                .build()).getAborted();
-}
+                        .setShard(shard)
+                        .setTo(to.value())
+                        .build())
+                .getAborted();
+    }
 
     /** Returns the node's status. */
     public NodeStatus status() {

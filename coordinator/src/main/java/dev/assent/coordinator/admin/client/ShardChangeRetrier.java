@@ -1,6 +1,5 @@
 package dev.assent.coordinator.admin.client;
 
-import java.util.function.Consumer;
 import dev.assent.coordinator.admin.AdminErrors;
 import dev.assent.coordinator.admin.ClusterRefusedException;
 import dev.assent.coordinator.config.Member;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -31,10 +31,11 @@ final class ShardChangeRetrier {
 
     private final Supplier<ClusterSurvey> surveys;
     private final Function<String, AdminClient> clients;
-private final Consumer<String> progress;
+    private final Consumer<String> progress;
 
-    ShardChangeRetrier(Supplier<ClusterSurvey> surveys, Function<String, AdminClient> clients, Consumer<String> progress) {
-this.progress = progress;
+    ShardChangeRetrier(
+            Supplier<ClusterSurvey> surveys, Function<String, AdminClient> clients, Consumer<String> progress) {
+        this.progress = progress;
         this.surveys = surveys;
         this.clients = clients;
     }
@@ -94,9 +95,10 @@ this.progress = progress;
             }
             isChanged |= step(shard, leader -> {
                 int aborted = leader.transferLeadership(shard, to);
-if (aborted > 0) {
-progress.accept("Shard " + shard + ": the drain timed out (node.drain-timeout); transactions aborted: " + aborted);
-}
+                if (aborted > 0) {
+                    progress.accept("Shard " + shard
+                            + ": the drain timed out (node.drain-timeout); transactions aborted: " + aborted);
+                }
                 return true;
             });
             pause();

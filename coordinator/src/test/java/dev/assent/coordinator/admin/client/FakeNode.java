@@ -186,7 +186,8 @@ final class FakeNode implements NodeControl, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Integer> transferLeadership(int shard, NodeId to) { return CompletableFuture.completedFuture(0);
+    public CompletableFuture<Integer> transferLeadership(int shard, NodeId to) {
+        return CompletableFuture.completedFuture(0);
     }
 
     @Override

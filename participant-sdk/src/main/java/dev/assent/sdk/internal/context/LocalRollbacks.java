@@ -12,7 +12,9 @@ public final class LocalRollbacks {
     public static boolean report(String reason) {
         Optional<TransactionContext> affected = TransactionContext.current()
                 .filter(it -> TccInvocation.current().isEmpty())
-                .filter(it -> it.attemptIn(Context.current()).filter(Attempt::isExplicit).isEmpty())
+                .filter(it -> it.attemptIn(Context.current())
+                        .filter(Attempt::isExplicit)
+                        .isEmpty())
                 // After the release, a mark could no longer prevent the commit.
                 .filter(it -> it.releaseReason().isEmpty());
         affected.ifPresent(it -> it.markRollbackOnly(RollbackReason.of(RollbackReason.Kind.WORK_FAILED, reason)));

@@ -419,14 +419,19 @@ public final class AnnotationParser {
             problems.add(displayName(method) + " lists several protocols. Keep one of them.");
         }
         Matcher duration = DURATION.matcher(
-                annotation.timeout().isEmpty() ? defaults.timeout().toMillis() + "ms" : annotation.timeout().strip());
+                annotation.timeout().isEmpty()
+                        ? defaults.timeout().toMillis() + "ms"
+                        : annotation.timeout().strip());
         String why = "";
         if (duration.matches()) {
             long unitMillis = UNIT_MILLIS.getOrDefault(duration.group(2), 1L);
             Duration timeout = Duration.ofMillis(Long.parseLong(duration.group(1)) * unitMillis);
             try {
                 return Optional.of(new TransactionOptions(
-                        timeout, annotation.returnAfter(), annotation.propagation(), Arrays.stream(annotation.protocol()).findFirst().orElse(defaults.protocol())));
+                        timeout,
+                        annotation.returnAfter(),
+                        annotation.propagation(),
+                        Arrays.stream(annotation.protocol()).findFirst().orElse(defaults.protocol())));
             } catch (IllegalArgumentException e) {
                 why = " (" + e.getMessage() + ")";
             }

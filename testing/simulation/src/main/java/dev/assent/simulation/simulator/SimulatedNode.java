@@ -96,11 +96,11 @@ final class SimulatedNode extends Actor {
     void drained(ShardReplica replica, Effect.Drained result) {
         model.trace(this, () -> "has drained shard " + replica.group.shard + ": " + result);
         draining.remove(replica);
-if (result.undecided() > 0) {
-model.goals.reach(CoverageGoal.DRAIN_TIMED_OUT);
-} else if (replica.core.isReady() && result.busy().isEmpty()) {
-model.goals.reach(CoverageGoal.SHARD_DRAINED);
-}
+        if (result.undecided() > 0) {
+            model.goals.reach(CoverageGoal.DRAIN_TIMED_OUT);
+        } else if (replica.core.isReady() && result.busy().isEmpty()) {
+            model.goals.reach(CoverageGoal.SHARD_DRAINED);
+        }
         if (isDrainingToStop) {
             if (draining.isEmpty() && !isEnding) {
                 handOverAndExit();

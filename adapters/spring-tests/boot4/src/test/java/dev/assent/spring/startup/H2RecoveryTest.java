@@ -23,10 +23,12 @@ class H2RecoveryTest {
         }
         MigrationTest.stopWithPreparedBranch(application(directory));
 
-        assertThat(Applications.failureOf(application(directory).properties(MigrationTest.NO_COORDINATOR)).getCause())
+        assertThat(Applications.failureOf(application(directory).properties(MigrationTest.NO_COORDINATOR))
+                        .getCause())
                 .isInstanceOf(RecoveryTimeoutException.class);
         try (var context = application(directory).run()) {
-            assertThat(context.getBean(JdbcTemplate.class).queryForList("SELECT id FROM item")).hasSize(1);
+            assertThat(context.getBean(JdbcTemplate.class).queryForList("SELECT id FROM item"))
+                    .hasSize(1);
         }
     }
 }

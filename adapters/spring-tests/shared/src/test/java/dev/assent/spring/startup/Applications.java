@@ -23,7 +23,8 @@ class Applications {
 
     /** Returns the report that Spring Boot prints for a failed start. */
     static FailureAnalysis failureOf(SpringApplicationBuilder application) {
-        Throwable failure = Objects.requireNonNull(catchThrowable(() -> application.run().close()), "It started.");
+        Throwable failure =
+                Objects.requireNonNull(catchThrowable(() -> application.run().close()), "It started.");
         return SpringFactoriesLoader.forDefaultResourceLocation()
                 .load(FailureAnalyzer.class, (type, name, error) -> {})
                 .stream()

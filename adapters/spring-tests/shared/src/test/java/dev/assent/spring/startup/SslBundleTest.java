@@ -19,8 +19,12 @@ class SslBundleTest {
         Path own = certificates.issueService("secure", "secure");
         try (LocalCluster cluster = LocalCluster.start(directory.resolve("cluster"), 1, certificates);
                 var context = Applications.named("secure")
-                        .properties(Files.readAllLines(Path.of("../shared/src/test/examples/ssl.properties")).toArray(String[]::new))
-                        .properties("certs=" + own, "assent.coordinators=" + cluster.addresses(), "assent.begin-timeout=60s")
+                        .properties(Files.readAllLines(Path.of("../shared/src/test/examples/ssl.properties"))
+                                .toArray(String[]::new))
+                        .properties(
+                                "certs=" + own,
+                                "assent.coordinators=" + cluster.addresses(),
+                                "assent.begin-timeout=60s")
                         .run()) {
             JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
             jdbc.execute(Applications.ITEMS);
@@ -33,7 +37,8 @@ class SslBundleTest {
 
     @Test
     void missingBundleIsReportedAsAProperty() {
-        assertThat(Applications.failureOf(Applications.named("insecure").properties("assent.ssl.bundle=missing")).getDescription())
+        assertThat(Applications.failureOf(Applications.named("insecure").properties("assent.ssl.bundle=missing"))
+                        .getDescription())
                 .contains("assent.ssl.bundle");
     }
 }

@@ -32,11 +32,11 @@ final class AttackedNode implements AutoCloseable {
     static final int FILE_LIMIT = 4_096;
 
     private static final String ACCESS = """
-            spiffe://shop/node/*: {role: node}
-            spiffe://shop/service/orders: {role: service, serves: [orders-db]}
-            spiffe://shop/service/stranger: {role: service, serves: [stranger-db]}
-            spiffe://shop/user/admin: {role: admin}
-            """;
+        spiffe://shop/node/*: {role: node}
+        spiffe://shop/service/orders: {role: service, serves: [orders-db]}
+        spiffe://shop/service/stranger: {role: service, serves: [stranger-db]}
+        spiffe://shop/user/admin: {role: admin}
+        """;
 
     final boolean isTls;
     private final List<Integer> ports = Ports.free(6);
@@ -51,7 +51,8 @@ final class AttackedNode implements AutoCloseable {
         this.directory = directory;
         this.isTls = isTls;
         TestCertificates authority = new TestCertificates("shop");
-        for (String holder : List.of("node/node-1", "node/node-2", "service/orders", "service/stranger", "user/admin")) {
+        for (String holder :
+                List.of("node/node-1", "node/node-2", "service/orders", "service/stranger", "user/admin")) {
             authority.issue(directory.resolve(holder), holder);
         }
         Files.writeString(directory.resolve("access.yaml"), ACCESS);
@@ -88,22 +89,24 @@ final class AttackedNode implements AutoCloseable {
                         .formatted("node/node-" + node)
                 : "insecure: true";
         String text = """
-                cluster:
-                  name: shop
-                  members:
-                    - {id: node-1, host: 127.0.0.1, client-port: %d, raft-port: %d}
-                    - {id: node-2, host: 127.0.0.1, client-port: %d, raft-port: %d}
-                node: {id: node-%d, data-directory: data-%5$d, http-port: %d}
-                raft: {election-timeout-min: 4s, election-timeout-max: 5s}
-                transactions: {prepare-timeout: 30s}
-                sessions: {session-lease: 60s}
-                %s
-                """.formatted(clientPort, raftPort, ports.get(3), ports.get(4), node, ports.get(3 * node - 1), security);
+            cluster:
+              name: shop
+              members:
+                - {id: node-1, host: 127.0.0.1, client-port: %d, raft-port: %d}
+                - {id: node-2, host: 127.0.0.1, client-port: %d, raft-port: %d}
+            node: {id: node-%d, data-directory: data-%5$d, http-port: %d}
+            raft: {election-timeout-min: 4s, election-timeout-max: 5s}
+            transactions: {prepare-timeout: 30s}
+            sessions: {session-lease: 60s}
+            %s
+            """.formatted(
+                        clientPort, raftPort, ports.get(3), ports.get(4), node, ports.get(3 * node - 1), security);
         return Files.writeString(directory.resolve("node-" + node + ".yaml"), text);
     }
 
     private CoordinatorNode startFollower() throws Exception {
-        CoordinatorNode started = new CoordinatorNode(NodeConfigLoader.load(config(2), Map.of()), NodeHooks.of(cause -> {}));
+        CoordinatorNode started =
+                new CoordinatorNode(NodeConfigLoader.load(config(2), Map.of()), NodeHooks.of(cause -> {}));
         started.start();
         return started;
     }
@@ -129,7 +132,8 @@ final class AttackedNode implements AutoCloseable {
 
     /** Returns a builder for an honest service that serves {@code orders-db}. */
     AssentBuilder orders() {
-        AssentBuilder builder = Assent.builder("orders").coordinators("127.0.0.1:" + clientPort).beginTimeout(TIMEOUT);
+        AssentBuilder builder =
+                Assent.builder("orders").coordinators("127.0.0.1:" + clientPort).beginTimeout(TIMEOUT);
         return isTls ? builder.tls(directory.resolve("service/orders")) : builder;
     }
 
@@ -142,7 +146,9 @@ final class AttackedNode implements AutoCloseable {
     /** Returns the status code of {@code /ready}, or 0 if there is no response. */
     int readiness() {
         try {
-            HttpURLConnection probe = (HttpURLConnection) URI.create("http://127.0.0.1:" + httpPort + "/ready").toURL().openConnection();
+            HttpURLConnection probe = (HttpURLConnection) URI.create("http://127.0.0.1:" + httpPort + "/ready")
+                    .toURL()
+                    .openConnection();
             probe.setReadTimeout((int) TIMEOUT.toMillis());
             return probe.getResponseCode();
         } catch (IOException e) {

@@ -3,7 +3,6 @@ package dev.assent.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.assent.sdk.internal.context.TransactionContext;
 import dev.assent.api.AbortReason;
 import dev.assent.cli.node.InProcessCli;
 import dev.assent.coordinator.admin.AdminErrors;
@@ -21,6 +20,7 @@ import dev.assent.sdk.Propagation;
 import dev.assent.sdk.TccAccess;
 import dev.assent.sdk.TransactionAbortedException;
 import dev.assent.sdk.TransactionOptions;
+import dev.assent.sdk.internal.context.TransactionContext;
 import dev.assent.sdk.internal.tcc.TryRunner;
 import dev.assent.testkit.Await;
 import dev.assent.testkit.ClientOutcome;
@@ -60,18 +60,21 @@ class DrainTest {
 
     @Test
     void transactionThatOutlastsTheDrainAbortsAsRetryable() throws Exception {
-        try (LocalCluster cluster =
-                        LocalCluster.start(directory, 2, 1, it -> patient(it).withDrainTimeout(Duration.ofMillis(100)));
+        try (LocalCluster cluster = LocalCluster.start(
+                        directory, 2, 1, it -> patient(it).withDrainTimeout(Duration.ofMillis(100)));
                 Service service = new Service(cluster);
                 GlobalTransaction open = service.assent.begin(OPTIONS)) {
             service.write("late");
 
             Await.that("the leader knows the transaction", TIMEOUT, () -> cluster.openTransactions() == 1);
-int leader = cluster.awaitLeader(0);
+            int leader = cluster.awaitLeader(0);
 
-try (AdminChannels channels = new AdminChannels(TIMEOUT)) {
-assertThat(channels.admin(cluster.address(leader)).transferLeadership(0, cluster.node(1 - leader).id())).as("aborted transactions").isOne();
-}
+            try (AdminChannels channels = new AdminChannels(TIMEOUT)) {
+                assertThat(channels.admin(cluster.address(leader))
+                                .transferLeadership(0, cluster.node(1 - leader).id()))
+                        .as("aborted transactions")
+                        .isOne();
+            }
 
             assertThatThrownBy(open::commit).isInstanceOfSatisfying(TransactionAbortedException.class, aborted -> {
                 assertThat(aborted.reason()).isEqualTo(AbortReason.LEADER_CHANGED);
@@ -113,7 +116,11 @@ assertThat(channels.admin(cluster.address(leader)).transferLeadership(0, cluster
             Await.that("the leader drains", TIMEOUT, () -> isDraining(unary));
 
             service.assent.run(OPTIONS.withPropagation(Propagation.REQUIRES_NEW), tx -> service.write("nested"));
-service.assent.run(OPTIONS.withPropagation(Propagation.NOT_SUPPORTED), tx -> assertThat(TransactionContext.isAwaitedByTransaction()).as("a begin here counts as nested").isTrue());
+            service.assent.run(
+                    OPTIONS.withPropagation(Propagation.NOT_SUPPORTED),
+                    tx -> assertThat(TransactionContext.isAwaitedByTransaction())
+                            .as("a begin here counts as nested")
+                            .isTrue());
             service.write("idle");
             idle.commit();
         }

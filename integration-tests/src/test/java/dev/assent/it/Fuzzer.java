@@ -1,18 +1,18 @@
 package dev.assent.it;
 
-import dev.assent.api.ClusterId;
-import dev.assent.api.TransactionId;
-import dev.assent.protocol.rpc.JoinKey;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import dev.assent.api.ClusterId;
+import dev.assent.api.TransactionId;
+import dev.assent.proto.tls.CertificateIdentity;
 import dev.assent.proto.v1.Frame;
 import dev.assent.proto.v1.Hello;
 import dev.assent.proto.v1.InstanceMessage;
 import dev.assent.proto.v1.NodeMessage;
 import dev.assent.proto.v1.ParticipantServiceGrpc;
-import dev.assent.proto.tls.CertificateIdentity;
 import dev.assent.protocol.rpc.IdRange;
+import dev.assent.protocol.rpc.JoinKey;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -45,8 +45,13 @@ import java.util.function.Predicate;
  */
 final class Fuzzer {
     private static final long PROBE = 123_456_789;
-    private static final long[] NUMBERS = {0, 1, 2, 3, -1, 1_023, 1_024, 1L << 48, Integer.MAX_VALUE, Integer.MIN_VALUE, Long.MAX_VALUE, Long.MIN_VALUE};
-    private static final String[] TEXTS = {"", "stranger-db", "orders-db", "a\nERROR forged", "\u0000\u2603", "%s{}", "x".repeat(5_000), "127.0.0.1:1"};
+    private static final long MAX_REAL_NUMBER = Integer.MAX_VALUE;
+    private static final long[] NUMBERS = {
+        0, 1, 2, 3, -1, 1_023, 1_024, 1L << 48, Integer.MAX_VALUE, Integer.MIN_VALUE, Long.MAX_VALUE, Long.MIN_VALUE
+    };
+    private static final String[] TEXTS = {
+        "", "stranger-db", "orders-db", "a\nERROR forged", "\u0000\u2603", "%s{}", "x".repeat(5_000), "127.0.0.1:1"
+    };
     private static final List<Frame.Kind> KINDS = Arrays.stream(Frame.Kind.values())
             .filter(kind -> kind != Frame.Kind.UNRECOGNIZED && kind.getNumber() <= Frame.Kind.LEADING_VALUE)
             .toList();
@@ -63,11 +68,13 @@ final class Fuzzer {
 
     private final Channel clientPort;
     private final Channel raftPort;
+    private final boolean isAuthenticated;
     private final Random random;
     private final String name;
     private Session session;
 
-    Fuzzer(Channel clientPort, Channel raftPort, long seed) throws InterruptedException {
+    Fuzzer(Channel clientPort, Channel raftPort, boolean isAuthenticated, long seed) throws InterruptedException {
+        this.isAuthenticated = isAuthenticated;
         this.clientPort = clientPort;
         this.raftPort = raftPort;
         this.random = new Random(seed);
@@ -79,7 +86,8 @@ final class Fuzzer {
         for (int i = 0; i < messages; i++) {
             int target = random.nextInt(20);
             if (target == 0) {
-                String method = "ratis.grpc.RaftServerProtocolService/" + pick(List.of("requestVote", "startLeaderElection", "x"));
+                String method = "ratis.grpc.RaftServerProtocolService/"
+                        + pick(List.of("requestVote", "startLeaderElection", "x"));
                 Status unused = call(raftPort, method, damaged(frame().toByteArray()));
             } else if (target < 6) {
                 request(pick(METHODS));
@@ -91,7 +99,9 @@ final class Fuzzer {
     }
 
     private void request(MethodDescriptor<?, ?> method) {
-        Message.Builder request = ((Message) ((PrototypeMarshaller<?>) method.getRequestMarshaller()).getMessagePrototype()).newBuilderForType();
+        Message.Builder request = ((Message)
+                        ((PrototypeMarshaller<?>) method.getRequestMarshaller()).getMessagePrototype())
+                .newBuilderForType();
         for (FieldDescriptor field : request.getDescriptorForType().getFields()) {
             if (field.getName().equals("xid") && !field.isRepeated()) {
                 request.setField(field, xid());
@@ -127,10 +137,15 @@ final class Fuzzer {
                 .setRequest(random.nextInt(1_000))
                 .setMillis(1_000)
                 .setCode(1 + random.nextInt(3));
-JoinKey key = new JoinKey(session.lease.getKeyLow(), session.lease.getKeyHigh());
-frame.setToken(key.tokenOf(new TransactionId(ClusterId.parse(session.cluster), 0, frame.getTerm(), frame.getSeq())));
+        JoinKey key = new JoinKey(session.lease.getKeyLow(), session.lease.getKeyHigh());
+        frame.setToken(
+                key.tokenOf(new TransactionId(ClusterId.parse(session.cluster), 0, frame.getTerm(), frame.getSeq())));
         for (int i = random.nextInt(3); i > 0; i--) {
             mutate(frame, pick(Frame.getDescriptor().getFields()), 0);
+        }
+        if (!isAuthenticated && Math.max(frame.getTerm(), frame.getSeq()) < MAX_REAL_NUMBER) {
+            // Without TLS, a node trusts reports about any ID, including those that other services will use.
+            frame.setTerm(session.lease.getTerm()).setSeq(seq());
         }
         return frame.build();
     }
@@ -167,7 +182,9 @@ frame.setToken(key.tokenOf(new TransactionId(ClusterId.parse(session.cluster), 0
             case BOOLEAN -> random.nextBoolean();
             case STRING -> random.nextBoolean() ? pick(List.of(branch(), xid())) : pick(List.of(TEXTS));
             case BYTE_STRING -> ByteString.copyFrom(new byte[pick(List.of(0, 1, 32, 5_000))]);
-            case ENUM -> field.getEnumType().findValueByNumberCreatingIfUnknown(random.nextInt(8) == 0 ? (int) number : random.nextInt(5));
+            case ENUM ->
+                field.getEnumType()
+                        .findValueByNumberCreatingIfUnknown(random.nextInt(8) == 0 ? (int) number : random.nextInt(5));
             case MESSAGE -> {
                 Message.Builder part = message.newBuilderForField(field);
                 field.getMessageType().getFields().stream()
@@ -204,7 +221,10 @@ frame.setToken(key.tokenOf(new TransactionId(ClusterId.parse(session.cluster), 0
                 }
             }
         };
-        return MethodDescriptor.newBuilder(bytes, bytes).setFullMethodName(method).setType(type).build();
+        return MethodDescriptor.newBuilder(bytes, bytes)
+                .setFullMethodName(method)
+                .setType(type)
+                .build();
     }
 
     /** A stream of a new instance with an ID range. The node ends it at the first malformed frame. */
@@ -240,10 +260,15 @@ frame.setToken(key.tokenOf(new TransactionId(ClusterId.parse(session.cluster), 0
 
         /** Returns whether the stream is still open after the frame. */
         boolean sendAndAwait(Frame frame) throws InterruptedException {
-            byte[] message = InstanceMessage.newBuilder().addFrames(frame).build().toByteArray();
+            byte[] message =
+                    InstanceMessage.newBuilder().addFrames(frame).build().toByteArray();
             call.sendMessage(random.nextInt(20) == 0 ? damaged(message) : message);
-            Frame.Builder probe = Frame.newBuilder().setKind(Frame.Kind.OUTCOME).setTerm(1L << 40).setRequest(PROBE);
-            call.sendMessage(InstanceMessage.newBuilder().addFrames(probe).build().toByteArray());
+            Frame.Builder probe = Frame.newBuilder()
+                    .setKind(Frame.Kind.OUTCOME)
+                    .setTerm(1L << 40)
+                    .setRequest(PROBE);
+            call.sendMessage(
+                    InstanceMessage.newBuilder().addFrames(probe).build().toByteArray());
             return await(answer -> answer.getRequest() == PROBE).isPresent();
         }
 
@@ -258,7 +283,8 @@ frame.setToken(key.tokenOf(new TransactionId(ClusterId.parse(session.cluster), 0
                 NodeMessage message = parse(next.get());
                 cluster = message.hasWelcome() ? message.getWelcome().getCluster() : cluster;
                 message.getFramesList().forEach(frame -> received.add(frame.getKind()));
-                Optional<Frame> found = message.getFramesList().stream().filter(isAwaited).findFirst();
+                Optional<Frame> found =
+                        message.getFramesList().stream().filter(isAwaited).findFirst();
                 if (found.isPresent()) {
                     return found;
                 }

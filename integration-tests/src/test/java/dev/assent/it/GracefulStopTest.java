@@ -2,10 +2,10 @@ package dev.assent.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.assent.proto.v1.RollbackRequest;
 import dev.assent.coordinator.admin.client.AdminChannels;
 import dev.assent.proto.v1.BeginRequest;
 import dev.assent.proto.v1.CoordinatorServiceGrpc;
+import dev.assent.proto.v1.RollbackRequest;
 import dev.assent.sdk.Assent;
 import dev.assent.testkit.Await;
 import dev.assent.testkit.ConsistencyChecker;
@@ -104,10 +104,12 @@ class GracefulStopTest {
 
         private boolean begins(String address) {
             try {
-                var node = CoordinatorServiceGrpc.newBlockingStub(channels.channel(address)).withDeadlineAfter(1, TimeUnit.SECONDS);
-String xid = node.begin(BeginRequest.getDefaultInstance()).getXid();
-// The drain would wait for an open transaction.
-var unused = node.rollback(RollbackRequest.newBuilder().setXid(xid).build());
+                var node = CoordinatorServiceGrpc.newBlockingStub(channels.channel(address))
+                        .withDeadlineAfter(1, TimeUnit.SECONDS);
+                String xid = node.begin(BeginRequest.getDefaultInstance()).getXid();
+                // The drain would wait for an open transaction.
+                var unused =
+                        node.rollback(RollbackRequest.newBuilder().setXid(xid).build());
                 return true;
             } catch (StatusRuntimeException refusal) {
                 return false;

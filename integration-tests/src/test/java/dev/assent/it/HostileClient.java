@@ -99,7 +99,9 @@ final class HostileClient implements AutoCloseable {
         }
 
         /** Waits for the handshake, and returns WELCOME or the reason of the refusal. */
-        String handshake() { return opened.orTimeout(TlsCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+        String handshake() {
+            return opened.orTimeout(TlsCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                    .join();
         }
 
         /** Completes with the reason for which the stream ended, which is empty if the connection was closed. */

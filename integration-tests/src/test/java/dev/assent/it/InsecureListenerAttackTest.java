@@ -1,15 +1,16 @@
 package dev.assent.it;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.Test;
-import java.net.SocketException;
-import java.net.Socket;
-import java.io.OutputStream;
+
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.net.SocketException;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
@@ -17,9 +18,9 @@ import org.junit.jupiter.api.condition.OS;
 @Tag("full")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc and more than one loopback address")
 class InsecureListenerAttackTest extends ListenerAttackTest {
-private static final int HEADERS = 1;
-private static final int END_STREAM = 1;
-private static final int END_HEADERS = 4;
+    private static final int HEADERS = 1;
+    private static final int END_STREAM = 1;
+    private static final int END_HEADERS = 4;
 
     @Override
     boolean isTls() {
@@ -29,12 +30,13 @@ private static final int END_HEADERS = 4;
     // With TLS, only nodes get this far.
     @Test
     void raftPortClosesConnectionsThatHoardCalls() throws Exception {
-        assertAllCommitDuring(() -> assertClosedWithin(9_000, "/ratis.grpc.RaftServerProtocolService/appendEntries", false));
+        assertAllCommitDuring(
+                () -> assertClosedWithin(9_000, "/ratis.grpc.RaftServerProtocolService/appendEntries", false));
     }
 
     @Test
-@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-void raftPortClosesConnectionsThatReadNothing() throws Exception {
+    @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void raftPortClosesConnectionsThatReadNothing() throws Exception {
         assertAllCommitDuring(() -> assertClosedWithin(2_000_000, "/no/such", true));
     }
 

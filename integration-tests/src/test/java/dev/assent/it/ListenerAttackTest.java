@@ -59,7 +59,10 @@ class ListenerAttackTest {
     void start(@TempDir Path directory) throws Exception {
         node = new AttackedNode(directory, isTls());
         ledger = new Ledger(directory, "orders");
-        service = node.orders().development(true).resource("orders-db", ledger.pool()).start();
+        service = node.orders()
+                .development(true)
+                .resource("orders-db", ledger.pool())
+                .start();
         assertThat(write().isCommitted()).isTrue();
     }
 
@@ -83,7 +86,9 @@ class ListenerAttackTest {
             assertThat(last.isCommitted()).as(last.detail()).isTrue();
             String log = node.log().substring(logBefore);
             assertThat(log.length()).isLessThan(MAX_LOG_CHARACTERS);
-            assertThat(log.lines()).as("stack traces and forged lines").noneMatch(line -> line.matches("(\\tat |ERROR forged).*"));
+            assertThat(log.lines())
+                    .as("stack traces and forged lines")
+                    .noneMatch(line -> line.matches("(\\tat |ERROR forged).*"));
         } finally {
             closeSockets();
         }
@@ -138,10 +143,11 @@ class ListenerAttackTest {
             for (int port : List.of(node.clientPort, node.raftPort)) {
                 long startNanos = System.nanoTime();
                 closeSockets();
-for (int i = 0; i < 1_000; i++) {
-connect(100, port, hello);
-}
-int answered = (int) sockets.stream().filter(ListenerAttackTest::isAnswered).count();
+                for (int i = 0; i < 1_000; i++) {
+                    connect(100, port, hello);
+                }
+                int answered = (int)
+                        sockets.stream().filter(ListenerAttackTest::isAnswered).count();
                 double seconds = (System.nanoTime() - startNanos) / 1e9 + ConnectionAdmission.BURST_SECONDS;
                 assertThat(answered).isBetween(1, 1 + (int) (seconds * ConnectionAdmission.RATE_PER_ADDRESS));
             }
@@ -174,10 +180,14 @@ int answered = (int) sockets.stream().filter(ListenerAttackTest::isAnswered).cou
     }
 
     private void fuzz(int messages, long seed) throws Exception {
-        ManagedChannel client = Grpc.newChannelBuilderForAddress("127.0.0.1", node.clientPort, node.stranger()).directExecutor().build();
-        ManagedChannel raft = Grpc.newChannelBuilderForAddress("127.0.0.1", node.raftPort, node.stranger()).directExecutor().build();
+        ManagedChannel client = Grpc.newChannelBuilderForAddress("127.0.0.1", node.clientPort, node.stranger())
+                .directExecutor()
+                .build();
+        ManagedChannel raft = Grpc.newChannelBuilderForAddress("127.0.0.1", node.raftPort, node.stranger())
+                .directExecutor()
+                .build();
         try {
-            Fuzzer fuzzer = new Fuzzer(client, raft, seed);
+            Fuzzer fuzzer = new Fuzzer(client, raft, isTls(), seed);
             if (isTls()) {
                 assertAllCommitDuring(() -> fuzzer.send(messages));
             } else {

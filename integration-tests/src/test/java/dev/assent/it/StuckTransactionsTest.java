@@ -151,7 +151,8 @@ class StuckTransactionsTest {
     void errorOfAFailingCommitIsShown() throws SQLException {
         away.arm("commit.before-database:throw");
         String xid = committed("failing").toString();
-        Await.that("the error is shown", TIMEOUT, () -> tx("show", xid).output().contains("away-db, whose commit failed"));
+        Await.that(
+                "the error is shown", TIMEOUT, () -> tx("show", xid).output().contains("away-db, whose commit failed"));
 
         away.arm("commit.before-database:delay:millis=1");
         Await.that("the branch commits", TIMEOUT, () -> away.committedIds().contains("failing"));

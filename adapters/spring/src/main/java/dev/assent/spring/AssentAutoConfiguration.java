@@ -4,7 +4,6 @@ import dev.assent.sdk.Assent;
 import dev.assent.sdk.metrics.AssentMetrics;
 import dev.assent.sdk.spi.TransactionObserver;
 import io.micrometer.core.instrument.MeterRegistry;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -78,7 +77,8 @@ public class AssentAutoConfiguration {
 
         @Bean
         @DependsOnDatabaseInitialization
-        Assent assent(DataSourcePostProcessor pools, ObjectProvider<TransactionObserver> observer, StartupSummary summary) {
+        Assent assent(
+                DataSourcePostProcessor pools, ObjectProvider<TransactionObserver> observer, StartupSummary summary) {
             return pools.start("assent", observer.getIfAvailable(() -> TransactionObserver.NONE), summary);
         }
     }

@@ -1,17 +1,15 @@
 package dev.assent.spring;
 
-import java.util.Objects;
 import dev.assent.sdk.Assent;
 import dev.assent.sdk.AssentBuilder;
 import dev.assent.sdk.CommitProtocol;
 import dev.assent.sdk.ConfigurationException;
 import dev.assent.sdk.spi.TransactionObserver;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +54,9 @@ final class AssentFactory {
             Class<?> type = beans.getType(bean, false);
             if (type != null) {
                 Class<?> main = ClassUtils.getUserClass(type);
-                LOG.warn("Naming the service after its main class. Set spring.application.name: class={}", main.getName());
+                LOG.warn(
+                        "Naming the service after its main class. Set spring.application.name: class={}",
+                        main.getName());
                 return main.getSimpleName().replace("Application", "") + "-" + hash(main.getName());
             }
         }
@@ -65,7 +65,8 @@ final class AssentFactory {
 
     /** Returns a valid name. Resource names are stored with prepared branches, so this mapping must never change. */
     static String normalize(String text, int maxLength) {
-        String name = text.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-").replaceAll("^-|-$", "");
+        String name =
+                text.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-").replaceAll("^-|-$", "");
         return name.length() <= maxLength
                 ? name
                 : name.substring(0, maxLength - HASH_LENGTH - 1).replaceAll("-$", "") + "-" + hash(name);
@@ -108,8 +109,12 @@ final class AssentFactory {
                 .observer(observer);
         Optional.ofNullable(properties.instanceName()).ifPresent(builder::instanceName);
         AssentProperties.ThreePhase peer = properties.threePhase();
-        if (peer.address() != null || peer.advertisedAddress() != null || properties.transaction().protocol() == CommitProtocol.THREE_PHASE) {
-            builder.threePhaseCommit(Objects.requireNonNullElse(peer.address(), ":0"), Objects.requireNonNullElse(peer.advertisedAddress(), ""));
+        if (peer.address() != null
+                || peer.advertisedAddress() != null
+                || properties.transaction().protocol() == CommitProtocol.THREE_PHASE) {
+            builder.threePhaseCommit(
+                    Objects.requireNonNullElse(peer.address(), ":0"),
+                    Objects.requireNonNullElse(peer.advertisedAddress(), ""));
         }
         Optional.ofNullable(properties.ssl().bundle())
                 .map(name -> new SslBundleKeys(beans.getBean(SslBundles.class), name))

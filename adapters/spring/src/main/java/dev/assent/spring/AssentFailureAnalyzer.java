@@ -42,8 +42,8 @@ final class AssentFailureAnalyzer implements FailureAnalyzer {
             } else if (cause instanceof RecoveryTimeoutException) {
                 return new FailureAnalysis(
                         cause.getMessage(),
-                        "Check that the nodes in assent.coordinators are reachable, or raise assent.recovery.timeout. Run"
-                                + " 'assent doctor' to find branches that cannot complete automatically.",
+                        "Check that the nodes in assent.coordinators are reachable, or raise assent.recovery.timeout."
+                                + " Run 'assent doctor' to find branches that cannot complete automatically.",
                         cause);
             } else if (cause instanceof BeanNotOfRequiredTypeException wrong
                     && wrong.getActualType() == ResourceDataSource.class) {
@@ -51,7 +51,8 @@ final class AssentFailureAnalyzer implements FailureAnalyzer {
                 return new FailureAnalysis(
                         "Cannot inject bean '" + wrong.getBeanName() + "' as " + type + ". Assent has wrapped the pool,"
                                 + " because its own connections would bypass global transactions.",
-                        "Inject javax.sql.DataSource. To read the pool's settings, call unwrap(" + type + ".class) on it.",
+                        "Inject javax.sql.DataSource. To read the pool's settings, call unwrap(" + type
+                                + ".class) on it.",
                         cause);
             }
         }

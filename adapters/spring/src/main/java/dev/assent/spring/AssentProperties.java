@@ -92,7 +92,8 @@ public record AssentProperties(
      *     participation. By default, a free port at the address that reaches the coordinators.
      * @param advertisedAddress The host:port at which other participants reach this instance, behind address translation.
      */
-    public record ThreePhase(@Nullable String address, @Nullable String advertisedAddress) {}
+    public record ThreePhase(
+            @Nullable String address, @Nullable String advertisedAddress) {}
 
     /**
      * The settings of recovery at startup.

@@ -64,7 +64,8 @@ final class GlobalTransactionAdvisor extends StaticMethodMatcherPointcutAdvisor 
     @Override
     public int getOrder() {
         String local = TransactionManagementConfigUtils.TRANSACTION_ADVISOR_BEAN_NAME;
-        int inner = beans.containsBean(local) ? beans.getBean(local, Ordered.class).getOrder() : LOWEST_PRECEDENCE;
+        int inner =
+                beans.containsBean(local) ? beans.getBean(local, Ordered.class).getOrder() : LOWEST_PRECEDENCE;
         return Math.max(inner, HIGHEST_PRECEDENCE + 1) - 1;
     }
 
@@ -100,7 +101,8 @@ final class GlobalTransactionAdvisor extends StaticMethodMatcherPointcutAdvisor 
 
     /** Runs a Try, which has its own local transaction and passes the inner advice again after a deadlock. */
     private @Nullable Object runTry(Class<?> type, Method method, MethodInvocation invocation) throws Throwable {
-        InterceptedCall attempt = () -> ((ProxyMethodInvocation) invocation).invocableClone().proceed();
+        InterceptedCall attempt =
+                () -> ((ProxyMethodInvocation) invocation).invocableClone().proceed();
         return SpringTransactions.suspendDuring(
                 () -> support.get().intercept(type, method, invocation.getArguments(), attempt));
     }
@@ -108,7 +110,8 @@ final class GlobalTransactionAdvisor extends StaticMethodMatcherPointcutAdvisor 
     /** Returns the method's annotation, in which the properties replace the elements that are not set. */
     Optional<GlobalTransactional> annotationOf(Class<?> type, Method method) {
         return FrameworkSupport.annotationOf(type, method).map(annotation -> {
-            AssentProperties.Transaction defaults = beans.getBean(AssentProperties.class).transaction();
+            AssentProperties.Transaction defaults =
+                    beans.getBean(AssentProperties.class).transaction();
             Map<String, Object> elements = AnnotationUtils.getAnnotationAttributes(annotation);
             if (annotation.timeout().isEmpty()) {
                 elements.put("timeout", defaults.timeout().toMillis() + "ms");

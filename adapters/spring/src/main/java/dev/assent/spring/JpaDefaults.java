@@ -23,11 +23,17 @@ final class JpaDefaults implements ApplicationContextInitializer<ConfigurableApp
             return;
         }
         if (!environment.containsProperty(OPEN_IN_VIEW)) {
-            environment.getPropertySources().addLast(new MapPropertySource("assentJpaDefaults", Map.of(OPEN_IN_VIEW, false)));
-            LOG.info("Set {}=false, because no global transaction can begin while a request holds a JPA session", OPEN_IN_VIEW);
+            environment
+                    .getPropertySources()
+                    .addLast(new MapPropertySource("assentJpaDefaults", Map.of(OPEN_IN_VIEW, false)));
+            LOG.info(
+                    "Set {}=false, because no global transaction can begin while a request holds a JPA session",
+                    OPEN_IN_VIEW);
         }
         if (environment.getProperty(
-                CACHE + "use_second_level_cache", Boolean.class, environment.containsProperty(CACHE + "region.factory_class"))) {
+                CACHE + "use_second_level_cache",
+                Boolean.class,
+                environment.containsProperty(CACHE + "region.factory_class"))) {
             LOG.warn("Hibernate's second-level cache keeps the changes of aborted global transactions. Do not cache"
                     + " entities that they change");
         }

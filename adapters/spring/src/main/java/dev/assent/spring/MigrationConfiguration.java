@@ -26,7 +26,8 @@ final class MigrationConfiguration {
                 @Override
                 public Object postProcessBeforeInitialization(Object bean, String name) {
                     if (bean instanceof Flyway flyway) {
-                        pools.ifAvailable(it -> it.beforeMigration(() -> flyway.info().pending().length > 0));
+                        pools.ifAvailable(
+                                it -> it.beforeMigration(() -> flyway.info().pending().length > 0));
                     }
                     return bean;
                 }
@@ -58,7 +59,8 @@ final class MigrationConfiguration {
                     try {
                         return !liquibase
                                 .listUnrunChangeSets(
-                                        new Contexts(settings.getContexts()), new LabelExpression(settings.getLabelFilter()))
+                                        new Contexts(settings.getContexts()),
+                                        new LabelExpression(settings.getLabelFilter()))
                                 .isEmpty();
                     } catch (LiquibaseException e) {
                         throw new IllegalStateException("Could not list the pending Liquibase change sets.", e);

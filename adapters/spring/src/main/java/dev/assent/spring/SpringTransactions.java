@@ -67,8 +67,8 @@ final class SpringTransactions {
         boolean isDatabaseFailure = Stream.<Throwable>iterate(failure, it -> it != null, Throwable::getCause)
                 .anyMatch(SQLException.class::isInstance);
         return global().filter(tx -> isDatabaseFailure && tx.remaining().compareTo(Duration.ZERO) <= 0)
-                .<RuntimeException>map(tx ->
-                        new TransactionAbortedException(tx.xid(), AbortReason.TIMEOUT, Optional.empty(), "", false, failure))
+                .<RuntimeException>map(tx -> new TransactionAbortedException(
+                        tx.xid(), AbortReason.TIMEOUT, Optional.empty(), "", false, failure))
                 .orElse(failure);
     }
 }

@@ -19,11 +19,13 @@ record SslBundleKeys(SslBundles bundles, String name) {
         List<KeyStore.PrivateKeyEntry> keys = new ArrayList<>();
         String wanted = bundle.getKey().getAlias();
         String password = Objects.requireNonNullElse(
-                bundle.getKey().getPassword(), Objects.requireNonNullElse(bundle.getStores().getKeyStorePassword(), ""));
+                bundle.getKey().getPassword(),
+                Objects.requireNonNullElse(bundle.getStores().getKeyStorePassword(), ""));
         for (String alias : store == null ? List.<String>of() : Collections.list(store.aliases())) {
             if ((wanted == null || wanted.equalsIgnoreCase(alias))
                     && store.entryInstanceOf(alias, KeyStore.PrivateKeyEntry.class)) {
-                keys.add((KeyStore.PrivateKeyEntry) store.getEntry(alias, new KeyStore.PasswordProtection(password.toCharArray())));
+                keys.add((KeyStore.PrivateKeyEntry)
+                        store.getEntry(alias, new KeyStore.PasswordProtection(password.toCharArray())));
             }
         }
         if (keys.size() != 1) {
@@ -36,7 +38,8 @@ record SslBundleKeys(SslBundles bundles, String name) {
     List<X509Certificate> authorities() throws GeneralSecurityException {
         KeyStore store = bundles.getBundle(name).getStores().getTrustStore();
         if (store == null) {
-            throw new KeyStoreException("SSL bundle '" + name + "' has no trust store. Add the cluster's authority to it");
+            throw new KeyStoreException(
+                    "SSL bundle '" + name + "' has no trust store. Add the cluster's authority to it");
         }
         List<X509Certificate> authorities = new ArrayList<>();
         for (String alias : Collections.list(store.aliases())) {

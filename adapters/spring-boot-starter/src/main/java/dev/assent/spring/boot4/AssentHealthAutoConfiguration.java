@@ -3,12 +3,12 @@ package dev.assent.spring.boot4;
 import dev.assent.sdk.Assent;
 import dev.assent.spring.AssentHealth;
 import dev.assent.spring.ConditionalOnAssent;
-import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
-import org.springframework.boot.health.contributor.Health;
-import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 
 /** Adds the health indicator {@code assent}. It belongs to neither the liveness nor the readiness group by default. */
@@ -22,7 +22,9 @@ public class AssentHealthAutoConfiguration {
     HealthIndicator assentHealthIndicator(Assent assent) {
         return () -> {
             AssentHealth health = AssentHealth.of(assent);
-            return (health.isUp() ? Health.up() : Health.down()).withDetails(health.details()).build();
+            return (health.isUp() ? Health.up() : Health.down())
+                    .withDetails(health.details())
+                    .build();
         };
     }
 }

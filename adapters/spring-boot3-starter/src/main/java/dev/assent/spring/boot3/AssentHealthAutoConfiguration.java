@@ -22,7 +22,9 @@ public class AssentHealthAutoConfiguration {
     HealthIndicator assentHealthIndicator(Assent assent) {
         return () -> {
             AssentHealth health = AssentHealth.of(assent);
-            return (health.isUp() ? Health.up() : Health.down()).withDetails(health.details()).build();
+            return (health.isUp() ? Health.up() : Health.down())
+                    .withDetails(health.details())
+                    .build();
         };
     }
 }

@@ -1,6 +1,5 @@
 package dev.assent.benchmarks.cli;
 
-import tools.jackson.databind.node.ObjectNode;
 import dev.assent.benchmarks.client.FailureCounter;
 import dev.assent.benchmarks.client.LoadPlan;
 import dev.assent.benchmarks.load.RestartRun;
@@ -13,6 +12,7 @@ import dev.assent.sdk.ReturnAfter;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code ./assent bench restart}. */
 @picocli.CommandLine.Command(

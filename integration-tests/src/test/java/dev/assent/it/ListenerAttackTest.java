@@ -176,7 +176,8 @@ class ListenerAttackTest {
     @Test
     @Tag("full")
     void manyMutatedMessagesDoNoHarm_T13() throws Exception {
-        fuzz(100_000, Long.getLong("seed", 2));
+        // Both modes decode messages with the same code, so one long run is enough.
+        fuzz(isTls() ? 100_000 : 15_000, Long.getLong("seed", 2));
     }
 
     private void fuzz(int messages, long seed) throws Exception {

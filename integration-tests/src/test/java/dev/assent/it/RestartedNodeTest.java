@@ -35,7 +35,7 @@ class RestartedNodeTest {
         try (ServerSocket taken = new ServerSocket(ports.get(0), 1, InetAddress.getLoopbackAddress());
                 ChildJvm supervisor = startSupervisor(directory, ports, directory.resolve("data"))) {
             supervisor.awaitLine("The node exited with code 1 (see the log above). Restarting in 1 s.", TIMEOUT);
-            assertThat(supervisor.output()).contains("Cannot listen on " + address);
+            assertThat(supervisor.output()).contains("node.client-port", address);
             taken.close();
             Await.that("the node responds", TIMEOUT, () -> isUp(address));
 

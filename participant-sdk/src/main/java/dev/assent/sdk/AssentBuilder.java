@@ -407,8 +407,8 @@ public final class AssentBuilder {
         secondInstanceResources.clear();
         allowedStatements.clear();
         LOG.info("Completing in-doubt branches: resource={}, timeout={}", resource, timeout);
-        try (Assent temporary =
-                observer(TransactionObserver.NONE).closeTimeout(Duration.ZERO).start()) {
+        // The close must wait for the workers: an interrupt during file I/O closes an embedded H2 database.
+        try (Assent temporary = observer(TransactionObserver.NONE).start()) {
             try {
                 temporary.awaitRecovered(timeout);
                 return true;

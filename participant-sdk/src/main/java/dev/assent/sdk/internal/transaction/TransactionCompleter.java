@@ -330,10 +330,10 @@ public final class TransactionCompleter {
 
     private static CompletionResult rollbackResult(TransactionId xid, Answer reply, AbortCause cause) {
         if (reply instanceof Answer.Aborted aborted) {
-            // The coordinator does not retain aborts. If its timer fired first, only this instance still knows the
-            // reason.
-            boolean hasReason = aborted.cause().kind() != AbortReason.NOT_KNOWN;
-            return hasReason ? CompletionResult.answered(xid, reply) : CompletionResult.aborted(xid, cause);
+            // If the coordinator's timer fired first, only this instance knows what the work was doing.
+            AbortCause remote = aborted.cause();
+            boolean knowsLess = remote.kind() == AbortReason.NOT_KNOWN || remote.equals(AbortCause.of(cause.kind()));
+            return knowsLess ? CompletionResult.aborted(xid, cause) : CompletionResult.answered(xid, reply);
         }
         // Never report an abort against a known commit.
         if (reply instanceof Answer.Committed) {

@@ -447,8 +447,7 @@ public final class AssentBuilder {
         Optional<PeerNetwork.Config> peering = peering(addresses, problems);
         TransactionObserver guardedObserver = GuardedObserver.of(observer);
         return new RuntimeConfig(
-                // Later checks derive names from this one, and must not report the same problem again.
-                NAME.matcher(service).matches() ? service : "invalid",
+                service,
                 identity,
                 addresses,
                 List.copyOf(resources),

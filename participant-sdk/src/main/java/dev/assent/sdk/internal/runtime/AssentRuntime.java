@@ -238,10 +238,12 @@ public final class AssentRuntime implements Assent {
         try {
             InstanceId instance = instanceOf(config, nonce);
             // The default name is new at each start, like the ID, but shows an operator which service this is.
+            // An invalid service name has been reported already, and must not be reported again here.
+            String defaultName = problems.isEmpty() ? config.service() + "-" + instance : instance.toString();
             return new SessionIdentity(
                     instance,
                     nonce,
-                    config.instanceName().isEmpty() ? config.service() + "-" + instance : config.instanceName(),
+                    config.instanceName().isEmpty() ? defaultName : config.instanceName(),
                     resources.names(),
                     Optional.empty(),
                     "assent-java " + config.service(),

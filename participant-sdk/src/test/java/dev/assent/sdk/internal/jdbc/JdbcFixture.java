@@ -91,8 +91,6 @@ public final class JdbcFixture implements AutoCloseable {
     }
 
     public static Connection connect(HikariConfig config) throws SQLException {
-        // Each HikariCP pool sets this JVM-wide limit to its own connection timeout, which some tests make very short.
-        DriverManager.setLoginTimeout(0);
         return DriverManager.getConnection(config.getJdbcUrl(), config.getUsername(), config.getPassword());
     }
 

@@ -101,6 +101,8 @@ class UnresponsiveDatabaseTest {
             return plain;
         }
         MariaDbDataSource plain = new MariaDbDataSource(config.getJdbcUrl());
+        // The default is DriverManager's limit, which depends on the pools of earlier tests, or else 30 s.
+        plain.setLoginTimeout(5);
         plain.setUser(config.getUsername());
         plain.setPassword(config.getPassword());
         return plain;
